@@ -47,6 +47,24 @@ public record RetainedLayout(BsonDocument key, long expiresAtMillis) {
         });
     }
 
+    /** Throws ZoneStillInUse if a revert would restore ranges of a zone that is about to lose its last shard. */
+    public static void checkZoneUnused(CatalogStore store, String zone) {
+        for (BsonDocument coordinator : store.find(ShapeChanges.COORDINATORS, new BsonDocument())) {
+            if (!coordinator.getDocument("_id").getString("type").getValue().equals(Reshardings.TYPE)) {
+                continue;
+            }
+            ReshardPlan running = ReshardPlan.of(coordinator.getDocument("plan"));
+            ReshardPlan plan =
+                    running.reversal().map(ReshardPlan.Reversal::plan).orElse(running);
+            if (plan.isRevert()
+                    && plan.zones().stream().anyMatch(range -> new BsonString(zone).equals(range.get("tag")))) {
+                throw ErrorCode.ZONE_STILL_IN_USE.because(
+                        "Cannot remove the last shard of zone '%s', which has ranges in the previous layout of '%s'. Run finalizeReshardCollection first.",
+                        zone, plan.namespace());
+            }
+        }
+    }
+
     public BsonDocument toBson() {
         return new BsonDocument(KEY, key).append(EXPIRES_AT, new BsonDateTime(expiresAtMillis));
     }

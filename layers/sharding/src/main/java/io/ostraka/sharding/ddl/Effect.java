@@ -75,6 +75,9 @@ public sealed interface Effect {
     /** Adds the current chunks and zone ranges to a reversible plan. */
     record CaptureLayout(String step, ReshardPlan plan) implements Resharding {}
 
+    /** A call before the commit. An abort ends its wait for an unavailable shard. */
+    record AbortableCall(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
+
     /** Polls shards, then reads whether a user has requested a commit or an abort. */
     record WatchResharding(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
 

@@ -420,7 +420,7 @@ public final class ReshardCollection implements Coordinator {
             case BEGIN -> new Effect.BeginResharding(step(), plan);
             case SETTLE -> new Effect.SettleMoves(step(), plan.namespace());
             case CAPTURE -> new Effect.CaptureLayout(step(), plan);
-            case DONATE -> call(shards, new ReshardDonateRequest(plan).toBson());
+            case DONATE -> abortable(call(shards, new ReshardDonateRequest(plan).toBson()));
             case RETAIN -> new Effect.Retain(step(), plan, receiveRequests());
             case CLONE -> new Effect.WatchResharding(step(), plan, receiveRequests());
             case VERIFY ->
@@ -428,10 +428,13 @@ public final class ReshardCollection implements Coordinator {
                         step(),
                         plan,
                         call(participants(), new VerifyRequest(plan).toBson()).commands());
-            case BLOCK -> call(donorIds(), new ReshardBlockRequest(plan.id(), attempt, blockMillis()).toBson());
+            case BLOCK ->
+                abortable(call(donorIds(), new ReshardBlockRequest(plan.id(), attempt, blockMillis()).toBson()));
             case DRAIN ->
-                call(plan.recipients(), new ReshardDrainRequest(plan.id(), attempt, blocked, blockMillis()).toBson());
-            case DECIDE -> call(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson());
+                abortable(call(
+                        plan.recipients(),
+                        new ReshardDrainRequest(plan.id(), attempt, blocked, blockMillis()).toBson()));
+            case DECIDE -> abortable(call(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson()));
             case COMPARE -> new Effect.FindDifferences(step(), plan, participants(), unblock());
             case COMMIT ->
                 new Effect.CommitResharding(
@@ -441,11 +444,15 @@ public final class ReshardCollection implements Coordinator {
                         InitialChunks.rows(plan.newUuid(), plan.newGeneration(), plan.key(), plan.parts()),
                         stored(State.RELEASE));
             case RELEASE -> call(participants(), new RefreshPlacementRequest(plan.namespace(), false).toBson());
-            case UNBLOCK -> unblock();
+            case UNBLOCK -> abortable(unblock());
             case CANCEL -> new Effect.CancelRevert(step(), plan, errorMessage());
             case END -> new Effect.EndResharding(step(), plan, errorMessage());
             case FORGET, ABORT -> call(shards, new ReshardForgetRequest(plan, state == State.FORGET).toBson());
         };
+    }
+
+    private Effect abortable(Effect.Call call) {
+        return new Effect.AbortableCall(step(), plan, call.commands());
     }
 
     private Effect.Call unblock() {

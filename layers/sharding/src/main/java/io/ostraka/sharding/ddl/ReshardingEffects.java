@@ -1,5 +1,6 @@
 package io.ostraka.sharding.ddl;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +38,10 @@ final class ReshardingEffects {
             case Effect.BeginResharding(var step, var plan) -> steps.commit(step, () -> catalog.begin(plan));
             case Effect.CaptureLayout(var step, var plan) -> new Event.Planned(step, catalog.captureLayout(plan));
             case Effect.WatchResharding(var step, var plan, var commands) ->
-                new Event.Watched(step, steps.call(commands), catalog.asked(plan));
+                callUnlessAborted(
+                        step, plan, commands, replies -> new Event.Watched(step, replies, catalog.asked(plan)));
+            case Effect.AbortableCall(var step, var plan, var commands) ->
+                callUnlessAborted(step, plan, commands, replies -> new Event.Replied(step, replies));
             case Effect.Retain retain -> new Event.Watched(retain.step(), Map.of(), retain(retain));
             case Effect.FindDifferences search -> throw new DifferenceSearch(steps, search).run();
             case Effect.CommitResharding(var step, var plan, var donors, var chunks, var then) ->
@@ -46,6 +52,31 @@ final class ReshardingEffects {
             case Effect.EndResharding(var step, var plan, var why) -> steps.commit(step, () -> catalog.end(plan, why));
             case Effect.CancelRevert(var step, var plan, var why) ->
                 steps.commit(step, () -> catalog.cancelRevert(plan, why));
+        };
+    }
+
+    /** An unavailable shard must not keep the others from releasing their oplogs and write blocks. */
+    private Event callUnlessAborted(
+            String step,
+            ReshardPlan plan,
+            Map<ShardId, BsonDocument> commands,
+            Function<Map<ShardId, BsonDocument>, Event> replied) {
+        try {
+            return replied.apply(steps.call(commands, () -> !mustAbort(plan)));
+        } catch (CommandException e) {
+            if (!mustAbort(plan)) {
+                throw e;
+            }
+            return new Event.Watched(step, Map.of(), Reshardings.Ask.ABORT);
+        }
+    }
+
+    /** A layout does not expire while a revert is requested. */
+    private boolean mustAbort(ReshardPlan plan) {
+        return switch (catalog.asked(plan)) {
+            case ABORT -> true;
+            case COMMIT -> false;
+            case NOTHING -> catalog.hasExpired(plan);
         };
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -59,9 +60,14 @@ final class StepRunner {
     }
 
     Map<ShardId, BsonDocument> call(Map<ShardId, BsonDocument> commands) {
+        return call(commands, () -> true);
+    }
+
+    /** Sends requests in parallel. Throws a transient error once {@code retries} returns false. */
+    Map<ShardId, BsonDocument> call(Map<ShardId, BsonDocument> commands, BooleanSupplier retries) {
         Map<ShardId, CompletableFuture<BsonDocument>> pending = new LinkedHashMap<>();
-        commands.forEach((shard, command) ->
-                pending.put(shard, CompletableFuture.supplyAsync(() -> callUntilAnswered(shard, command), threads)));
+        commands.forEach((shard, command) -> pending.put(
+                shard, CompletableFuture.supplyAsync(() -> callUntilAnswered(shard, command, retries), threads)));
         Map<ShardId, BsonDocument> replies = new LinkedHashMap<>();
         CommandException refused = null;
         for (var entry : pending.entrySet()) {
@@ -83,7 +89,7 @@ final class StepRunner {
         return replies;
     }
 
-    private BsonDocument callUntilAnswered(ShardId shard, BsonDocument command) {
+    private BsonDocument callUntilAnswered(ShardId shard, BsonDocument command, BooleanSupplier retries) {
         Backoff backoff = new Backoff();
         while (true) {
             try {
@@ -91,6 +97,9 @@ final class StepRunner {
                 return shards.call(shard, command, Deadline.never(clock));
             } catch (CommandException e) {
                 LOG.debug("{} did not do {}: {}", shard, command.getFirstKey(), e.getMessage());
+                if (!retries.getAsBoolean()) {
+                    throw e;
+                }
                 if (e.code() == ErrorCode.LOCK_TIMEOUT) {
                     backoff.pause();
                 } else {

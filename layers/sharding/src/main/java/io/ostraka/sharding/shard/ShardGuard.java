@@ -182,7 +182,9 @@ public final class ShardGuard implements PlacementGuard {
         });
         Optional<RawDocument> version = operation.options().shardVersion();
         Optional<Ownership> ownership = collection.flatMap(CollectionEntry::ownership);
-        if (version.isPresent()) {
+        // Creating an existing collection changes nothing, and many applications do it at startup.
+        if (version.isPresent()
+                && !(collection.isPresent() && operation.command().equals("create"))) {
             refuseWhileResharded(namespace);
         }
         if (version.isPresent() && ownership.isPresent() && ownership.get().isPrepared()) {

@@ -125,6 +125,9 @@ class ReversibleReshardingTest {
                 .containsEntry("previousKey", new Document("a", 1))
                 .containsKey("reversibleUntil");
         assertThat(run(RESHARD)).containsKey("reversibleUntil");
+        for (String removal : List.of("{removeShardFromZone: 'shard1', zone: 'east'}", "{removeShard: 'shard1'}")) {
+            assertThatThrownBy(() -> run(removal)).hasMessageContainingAll("ZoneStillInUse", "previous layout");
+        }
         collection.insertOne(document(100, 1, 9));
         collection.deleteMany(Filters.in("_id", 2, 77));
         collection.updateMany(Filters.lt("a", 10), Updates.inc("a", 60));
@@ -184,6 +187,7 @@ class ReversibleReshardingTest {
         assertThatThrownBy(() -> collection.createIndex(new Document("z", 1)))
                 .hasMessageContaining("finalizeReshardCollection");
         assertThat(collection.createIndex(new Document("a", 1))).isEqualTo("a_1");
+        assertThat(cluster.run(database, "{create: 'c'}")).containsEntry("ok", 1.0);
         assertThat(cluster.run(database, "{checkMetadataConsistency: 1}").get("cursor", Document.class))
                 .containsEntry("firstBatch", List.of());
         collection.drop();

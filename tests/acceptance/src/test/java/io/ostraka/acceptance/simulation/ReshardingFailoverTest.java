@@ -96,6 +96,31 @@ class ReshardingFailoverTest {
         });
     }
 
+    @Test
+    void finalizationEndsARevertThatWaitsForAShard() {
+        simulate(() -> {
+            Documents documents = create();
+            run(RESHARD);
+            documents.write(1);
+            World.together(List.of(
+                    () -> world.stepDown(0, Duration.ofSeconds(30)),
+                    () -> {
+                        scheduler.pause(Duration.ofSeconds(1).toNanos());
+                        assertThatThrownBy(() -> run(REVERT)).hasMessageContaining("was finalized");
+                    },
+                    () -> {
+                        scheduler.pause(Duration.ofSeconds(3).toNanos());
+                        run(FINALIZE);
+                    },
+                    () -> {
+                        scheduler.pause(Duration.ofSeconds(28).toNanos());
+                        assertThat(donorStates()).isEmpty();
+                    }));
+            assertNothingIsLeft();
+            documents.check(client);
+        });
+    }
+
     private List<BsonDocument> donorStates() {
         try (View view = world.shard(2).view()) {
             return StoredRows.all(view, ReshardRows.DONORS);

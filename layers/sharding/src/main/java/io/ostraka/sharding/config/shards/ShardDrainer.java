@@ -10,6 +10,7 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
@@ -67,10 +68,14 @@ public final class ShardDrainer {
                     "Shard '%s' is the last one that is not draining; add another before you remove it", id);
         }
         for (String zone : shard.zones()) {
+            if (others.stream().anyMatch(other -> other.zones().contains(zone))) {
+                continue;
+            }
+            RetainedLayout.checkZoneUnused(services.store(), zone);
             boolean has = services.store().find(Zones.TAGS, new BsonDocument("tag", new BsonString(zone))).stream()
                     .findAny()
                     .isPresent();
-            if (has && others.stream().noneMatch(other -> other.zones().contains(zone))) {
+            if (has) {
                 throw ZONE_STILL_IN_USE.because(
                         "Cannot remove shard '%s': it is the last shard of zone '%s', which has ranges. Add a "
                                 + "shard with sh.addShardToZone, or remove the ranges.",

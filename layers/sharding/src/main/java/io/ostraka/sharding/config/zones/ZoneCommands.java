@@ -20,6 +20,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
@@ -121,6 +122,9 @@ public final class ZoneCommands {
                     "Shard '%s' is the last shard of zone '%s', which has ranges. Remove them first with "
                             + "sh.removeRangeFromZone.",
                     shard.id(), request.zone);
+        }
+        if (!others) {
+            RetainedLayout.checkZoneUnused(services.store(), request.zone);
         }
         tags.remove(zone);
         put(shard, tags);
