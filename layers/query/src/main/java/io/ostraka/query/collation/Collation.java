@@ -7,18 +7,15 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.RuleBasedCollator;
-import com.ibm.icu.util.ULocale;
 import com.ibm.icu.util.VersionInfo;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -45,10 +42,6 @@ public final class Collation {
             "normalization",
             "backwards",
             "version");
-
-    private static final Set<String> LOCALES = Arrays.stream(Collator.getAvailableULocales())
-            .map(ULocale::getBaseName)
-            .collect(Collectors.toUnmodifiableSet());
 
     private final BsonDocument shown;
     private final Collator collator;
@@ -91,18 +84,8 @@ public final class Collation {
     }
 
     private static RuleBasedCollator collator(String locale, BsonDocument document) {
-        ULocale wanted = new ULocale(locale);
-        String language = wanted.getBaseName();
-        boolean known = LOCALES.contains(language);
-        String kind = wanted.getKeywordValue("collation");
-        boolean kindKnown = kind == null
-                ? locale.indexOf('@') < 0
-                : Arrays.asList(Collator.getKeywordValuesForLocale("collation", wanted, false))
-                        .contains(kind);
-        if (!known || !kindKnown || !(Collator.getInstance(wanted) instanceof RuleBasedCollator rules)) {
-            throw BAD_VALUE.because("Field 'locale' is invalid in: %s", document.toJson());
-        }
-        return rules.cloneAsThawed();
+        return CollationLocales.collator(locale)
+                .orElseThrow(() -> BAD_VALUE.because("Field 'locale' is invalid in: %s", document.toJson()));
     }
 
     private static void apply(BsonDocument document, RuleBasedCollator collator) {
