@@ -408,8 +408,9 @@ public final class CollectionWriter {
                     .ifPresent(index -> before.append(
                             "indexOptions",
                             modification.index().orElseThrow().shown().apply(index.before())));
-            changes.command(
-                    namespace, Optional.of(entry.uuid()), command.clone().append(STATE_BEFORE, before));
+            BsonDocument logged = command.clone().append(STATE_BEFORE, before);
+            parts.proposer().checkDiskFor(RawDocument.of(logged));
+            changes.command(namespace, Optional.of(entry.uuid()), logged);
             return true;
         });
         return Optional.ofNullable(modified.get());

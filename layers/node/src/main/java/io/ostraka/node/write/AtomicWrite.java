@@ -261,6 +261,7 @@ public final class AtomicWrite {
 
     /** Commits a no-op with a message in its oplog entry. */
     public void note(BsonDocument message, Operation operation) {
+        parts.proposer().checkDiskFor(RawDocument.of(message));
         run(List.of(), List.of(), operation, write -> {
             write.noop(new Namespace("admin", "noop"), message);
             return null;

@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
@@ -74,6 +75,13 @@ public final class Proposer {
     /** Throws OutOfDiskSpace, so that a writer can fail before it does work that could not be proposed. */
     public void checkDisk() {
         reserve.check();
+    }
+
+    /** Applies the reserve to a large oplog entry. Small ones may use it, for example to shorten a TTL. */
+    public void checkDiskFor(RawDocument entry) {
+        if (entry.size() > WriteLimits.RESERVE_EXEMPT_BYTES) {
+            checkDisk();
+        }
     }
 
     /**

@@ -28,6 +28,8 @@ public final class WriteLimits {
     /** The encoded size of any other write. */
     static final int WRITE_BYTES = 64 << 20;
 
+    static final int RESERVE_EXEMPT_BYTES = 64 << 10;
+
     /** Large documents cost little but the disk sync, so more of their bytes share one. It stays below a humongous object. */
     private static final int LARGE_INSERT_BYTES = 7 << 19;
 

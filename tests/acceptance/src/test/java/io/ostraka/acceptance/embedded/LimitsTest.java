@@ -66,9 +66,16 @@ class LimitsTest {
         for (int i = 0; i < 30; i++) {
             assertThat(things.insertOne(new Document("_id", i))).isNotNull();
         }
+        Document large = new Document("x", "x".repeat(100_000));
         Object usual = reserve(MORE_THAN_ANY_DISK);
         try {
             for (ThrowingCallable write : List.<ThrowingCallable>of(
+                    () -> shared.client()
+                            .getDatabase("limits")
+                            .runCommand(new Document("collMod", "disk").append("validator", large)),
+                    () -> shared.client()
+                            .getDatabase("admin")
+                            .runCommand(new Document("appendOplogNote", 1).append("data", large)),
                     () -> things.insertOne(new Document("_id", 100)),
                     () -> things.insertMany(List.of(new Document("_id", 101), new Document("_id", 102))),
                     () -> things.updateOne(Filters.eq("_id", 1), Updates.set("x", 1)),
