@@ -26,6 +26,7 @@ final class CollationLocales {
     private static final Map<List<String>, ULocale> AVAILABLE = Arrays.stream(Collator.getAvailableULocales())
             .collect(Collectors.toUnmodifiableMap(locale -> subtags(locale.getBaseName()), locale -> locale));
     private static final Pattern EXTENSION = Pattern.compile("[-_][^-_][-_]");
+    private static final Pattern MALFORMED_SUBTAG = Pattern.compile("-(?!\\w{1,8}(-|$))");
     private static final Pattern KEYWORD = Pattern.compile("-(\\w\\w)\\b((?:-\\w{3,8}\\b){0,256}+)");
     private static final List<String> REORDER_GROUPS = List.of("space", "punct", "symbol", "currency", "digit");
 
@@ -63,8 +64,9 @@ final class CollationLocales {
 
     /** Converts a BCP 47 tag with extensions to an ICU locale ID. The JDK's parser would cache the tag too. */
     private static String fromLanguageTag(String tag) {
-        String normal = tag.replace('_', '-').toLowerCase(Locale.ROOT);
-        String base = EXTENSION.split(normal, 2)[0];
+        String normal = MALFORMED_SUBTAG.split(tag.replace('_', '-'), 2)[0].toLowerCase(Locale.ROOT);
+        // An extended language subtag replaces the language before it.
+        String base = EXTENSION.split(normal + "-x-", 2)[0].replaceFirst("^[a-z]{2,3}-(?=[a-z]{3}\\b)", "");
         String[] unicode = normal.split("-x-", 2)[0].split("-u(?=-)", 2);
         Map<String, String> keywords = new TreeMap<>();
         Matcher keyword = KEYWORD.matcher(unicode.length == 2 ? EXTENSION.split(unicode[1], 2)[0] : "");

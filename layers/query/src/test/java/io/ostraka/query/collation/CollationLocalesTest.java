@@ -15,6 +15,7 @@ class CollationLocalesTest {
                 "EN-us",
                 "en_US.UTF-8",
                 "zh_Hant",
+                "en_US.UTF-8-u-kn",
                 "de-u-co-phonebk-kn-ks-level2",
                 "en-US-u-va-posix",
                 "da-u-kf-lower",
