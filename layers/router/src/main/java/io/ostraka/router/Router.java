@@ -7,7 +7,6 @@ import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
-import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
@@ -37,19 +36,12 @@ import io.ostraka.router.command.RoutedStatement;
 import io.ostraka.router.command.SessionKills;
 import io.ostraka.router.command.TransactionsOnCluster;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.ConflictQueue;
 import io.ostraka.router.gather.OtherRouters;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
-import io.ostraka.router.gather.ScatterGather;
-import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.monitor.MonitorCommands;
-import io.ostraka.router.remote.ConfigServers;
-import io.ostraka.router.remote.Shards;
-import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.BroadcastMonitor;
-import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.router.write.ShardWriteConcern;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
@@ -157,7 +149,9 @@ public final class Router implements AutoCloseable {
         RouterTime time = new RouterTime(parts.clock());
         client = new ClusterClient(new ClusterClient.Parts(
                 parts.transport(), parts.key(), time, parts.clock(), parts.ids(), parts.clientLimits()));
-        services = services(parts, time);
+        services = ClusterServices.connect(
+                client, parts.config(), time, parts.clock(), parts.ids(), parts.random(), parts.spill());
+        time.refreshWith(services.gather().times()::fetchClusterTime);
         Operations operations = new Operations();
         Sessions sessions = new Sessions(Sessions.DEFAULT_MAX, parts.clock(), parts.sessionTimeout());
         SessionTerminator ends = new SessionTerminator(
@@ -219,33 +213,6 @@ public final class Router implements AutoCloseable {
         ReadTimes times = services.gather().times();
         var _ = times.afterClient(operation);
         return times.next();
-    }
-
-    private ClusterServices services(Parts parts, RouterTime time) {
-        ConfigServers config = new ConfigServers(client, parts.config());
-        Shards shards = new Shards(client, config);
-        RoutingCache cache = new RoutingCache(config, parts.clock());
-        Threads threads = new Threads();
-        ReadTimes times = new ReadTimes(time, parts.clock(), shards, threads);
-        time.refreshWith(times::fetchClusterTime);
-        return new ClusterServices(
-                new ConflictQueue(),
-                config,
-                shards,
-                cache,
-                new StaleRetry(cache, times),
-                new ScatterGather(
-                        shards,
-                        threads,
-                        new RoutedTransactions(shards, threads, times::afterClient, parts.clock(), parts.ids()),
-                        times),
-                threads,
-                new CursorRegistry(CursorRegistry.Limits.DEFAULT, parts.clock(), parts.ids()),
-                time,
-                parts.clock(),
-                parts.ids(),
-                parts.random(),
-                parts.spill());
     }
 
     private CommonCommands.Parts common(Parts parts, Operations operations, SessionTerminator sessions) {

@@ -24,10 +24,13 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.Transactions;
+import io.ostraka.query.run.SpillSpace;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftLimits;
 import io.ostraka.replication.raft.RaftTimes;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.write.RoutedIndexWorker;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.config.ConfigServer;
@@ -44,6 +47,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -224,7 +228,15 @@ public final class MemberProcess implements AutoCloseable {
                         process.ids(),
                         foundation.address(),
                         member.set()::connectionString,
-                        settings.balancer));
+                        settings.balancer,
+                        () -> new RoutedIndexWorker(ClusterServices.connect(
+                                others,
+                                member.set().connectionString(),
+                                member.clock(),
+                                process.clock(),
+                                process.ids(),
+                                new SplittableRandom(process.ids().random()),
+                                SpillSpace.NONE))));
         return ClusterRole.of(
                 config,
                 new ShardServer.Parts(

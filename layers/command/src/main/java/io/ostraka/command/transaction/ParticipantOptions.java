@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import java.util.Optional;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
@@ -54,8 +55,16 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
         command.openDocument(FIELD)
                 .put("snapshot", snapshot.name())
                 .put("time", time)
-                .put("step", step);
+                .put("step", step)
+                .put(GlobalIndex.FIELD, true);
         retryableWrite.ifPresent(id -> command.put("retryableWrite", id.toRaw()));
         command.close();
+    }
+
+    /** Whether the router that sent a statement applies {@link EntryChanges}. */
+    public static boolean maintainsGlobalIndexes(Operation operation) {
+        return operation.client().ofCluster()
+                && operation.request().find(FIELD) instanceof RawCursor field
+                && field.document().find(GlobalIndex.FIELD) != null;
     }
 }

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,8 +18,13 @@ import org.jspecify.annotations.NullMarked;
  * @param relocated an updated or upserted document that the router must insert on the shard that owns its key
  */
 @NullMarked
-public record ParticipantReply(long time, boolean wrote, boolean canPrepare, Optional<RawDocument> relocated) {
-    /** In the reply to an update batch that stopped at a relocated document: the number of statements that ran. */
+public record ParticipantReply(
+        long time,
+        boolean wrote,
+        boolean canPrepare,
+        Optional<RawDocument> relocated,
+        List<EntryChanges> entryChanges) {
+    /** In the reply to a batch that stopped at a relocated document or a change of entries: the number of statements that ran. */
     public static final String PROCESSED = "nProcessed";
 
     public static Optional<ParticipantReply> of(RawDocument reply) {
@@ -28,7 +34,8 @@ public record ParticipantReply(long time, boolean wrote, boolean canPrepare, Opt
                         field.find("time").int64(),
                         field.find("wrote") != null,
                         field.find("cannotPrepare") == null,
-                        Optional.ofNullable(field.find("relocated")).map(RawCursor::document)));
+                        Optional.ofNullable(field.find("relocated")).map(RawCursor::document),
+                        EntryChanges.parseAll(field)));
     }
 
     public RawDocument addTo(RawDocument reply) {
@@ -43,6 +50,7 @@ public record ParticipantReply(long time, boolean wrote, boolean canPrepare, Opt
             result.put("cannotPrepare", true);
         }
         relocated.ifPresent(document -> result.put("relocated", document));
+        EntryChanges.putAll(result, entryChanges);
         return result.close().build();
     }
 

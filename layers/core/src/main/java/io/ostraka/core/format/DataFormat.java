@@ -16,6 +16,7 @@ public enum DataFormat {
     TEMPORARY_COLLECTION_LEASES(6),
     ORDERED_RENAME(6),
     REVERSIBLE_RESHARDING(6),
+    GLOBAL_INDEXES(6),
     /** A migration or resharding can send one transaction in several batches. */
     SPLIT_CATCH_UP(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */

@@ -24,7 +24,7 @@ public enum NamespaceKind {
         if (name.startsWith("system.buckets.")) {
             return BUCKETS;
         }
-        if (name.startsWith("system.resharding.")) {
+        if (name.startsWith("system.resharding.") || GlobalIndex.holdsEntries(namespace)) {
             return INTERNAL;
         }
         if (name.equals("system.profile")) {

@@ -32,19 +32,24 @@ public record Ownership(
         KeyRanges owned,
         KeyRanges blocked,
         KeyRanges committing,
-        Optional<ShardKey> retainedKey) {
+        Optional<ShardKey> retainedKey,
+        List<GlobalIndex> globalIndexes) {
 
     public Ownership(ShardKey key, PlacementVersion version, KeyRanges owned, KeyRanges blocked, KeyRanges committing) {
-        this(key, version, owned, blocked, committing, Optional.empty());
+        this(key, version, owned, blocked, committing, Optional.empty(), List.of());
     }
 
     public Ownership withRetainedKey(Optional<ShardKey> retained) {
-        return new Ownership(key, version, owned, blocked, committing, retained);
+        return new Ownership(key, version, owned, blocked, committing, retained, globalIndexes);
     }
 
     /** An ownership with nothing blocked. */
     public static Ownership of(ShardKey key, PlacementVersion version, KeyRanges owned) {
         return new Ownership(key, version, owned, KeyRanges.NONE, KeyRanges.NONE);
+    }
+
+    public Ownership withGlobalIndexes(List<GlobalIndex> indexes) {
+        return new Ownership(key, version, owned, blocked, committing, retainedKey, indexes);
     }
 
     public boolean owns(byte[] shardKey) {
@@ -57,22 +62,24 @@ public record Ownership(
 
     /** This with a range whose writers must wait. */
     public Ownership block(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.plus(range), committing, retainedKey);
+        return new Ownership(key, version, owned, blocked.plus(range), committing, retainedKey, globalIndexes);
     }
 
     /** This with a range whose writers and readers must wait. */
     public Ownership commit(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.plus(range), committing.plus(range), retainedKey);
+        return new Ownership(
+                key, version, owned, blocked.plus(range), committing.plus(range), retainedKey, globalIndexes);
     }
 
     /** This with a range nobody need wait for any more. */
     public Ownership release(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.minus(range), committing.minus(range), retainedKey);
+        return new Ownership(
+                key, version, owned, blocked.minus(range), committing.minus(range), retainedKey, globalIndexes);
     }
 
     /** What the config servers said, with the blocks of this. */
     public Ownership refreshed(ShardKey newKey, PlacementVersion newVersion, KeyRanges newOwned) {
-        return new Ownership(newKey, newVersion, newOwned, blocked, committing, retainedKey);
+        return new Ownership(newKey, newVersion, newOwned, blocked, committing, retainedKey, globalIndexes);
     }
 
     /** A block of a collection that is about to be sharded: it belongs to no generation. */
@@ -90,6 +97,7 @@ public record Ownership(
                 .append("blocked", ranges(blocked))
                 .append("committing", ranges(committing));
         retainedKey.ifPresent(retained -> stored.append("retainedKey", retained.toBson()));
+        GlobalIndex.putInto(stored, globalIndexes);
         return stored;
     }
 
@@ -103,7 +111,8 @@ public record Ownership(
                 ranges(stored.getArray("owned")),
                 ranges(stored.getArray("blocked")),
                 ranges(stored.getArray("committing")),
-                Optional.ofNullable(stored.getDocument("retainedKey", null)).map(ShardKey::of));
+                Optional.ofNullable(stored.getDocument("retainedKey", null)).map(ShardKey::of),
+                GlobalIndex.allIn(stored));
     }
 
     private static BsonArray ranges(KeyRanges ranges) {

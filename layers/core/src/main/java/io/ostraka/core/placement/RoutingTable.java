@@ -30,7 +30,23 @@ public final class RoutingTable {
      *     clients it is not sharded
      */
     public record Head(
-            Namespace namespace, UUID uuid, ShardKey key, boolean unique, boolean splittable, Generation generation) {}
+            Namespace namespace,
+            UUID uuid,
+            ShardKey key,
+            boolean unique,
+            boolean splittable,
+            Generation generation,
+            List<GlobalIndex> globalIndexes) {
+        public Head(
+                Namespace namespace,
+                UUID uuid,
+                ShardKey key,
+                boolean unique,
+                boolean splittable,
+                Generation generation) {
+            this(namespace, uuid, key, unique, splittable, generation, List.of());
+        }
+    }
 
     /** Keys in order, each with its first eight bytes beside the others': most comparisons end there, in one cache line. */
     private record Keys(byte[][] keys, long[] heads) {

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.query.collation.Collation;
@@ -223,5 +224,9 @@ public record CollectionEntry(
             throw ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
                     "Cannot %s %s: an index build is currently running. Retry when it finishes.", action, namespace);
         }
+    }
+
+    public List<GlobalIndex> globalIndexes() {
+        return ownership.isPresent() ? ownership.get().globalIndexes() : List.of();
     }
 }

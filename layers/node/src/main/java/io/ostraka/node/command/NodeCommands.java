@@ -21,6 +21,7 @@ import io.ostraka.node.command.collection.ListDatabasesCommand;
 import io.ostraka.node.command.collection.RenameCollectionCommand;
 import io.ostraka.node.command.index.CreateIndexesCommand;
 import io.ostraka.node.command.index.DropIndexesCommand;
+import io.ostraka.node.command.index.GlobalIndexCommands;
 import io.ostraka.node.command.index.IndexStats;
 import io.ostraka.node.command.index.ListIndexesCommand;
 import io.ostraka.node.command.index.ReIndexCommand;
@@ -214,6 +215,7 @@ public final class NodeCommands {
                 reading, member.views(), member::context, parts.cursors(), stages(parts), explaining, output);
         List<Command<?>> all = new ArrayList<>(
                 new PlanCacheCommands(member.views(), member.settings().address()).all());
+        all.addAll(new GlobalIndexCommands(member.parts(), member.transactions(), reading).all());
         all.addAll(List.of(
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),

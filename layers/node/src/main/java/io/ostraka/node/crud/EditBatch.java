@@ -19,6 +19,7 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
@@ -238,8 +239,14 @@ final class EditBatch {
             RawDocument document =
                     parts.prepare(collection, statement.upsert().get().get());
             parts.validators().check(collection, document, operation);
-            return new Step(
-                    edit, new EditOutcome(document), term.nextRecord(collection), null, image(collection, document));
+            return local(
+                    collection,
+                    new Step(
+                            edit,
+                            new EditOutcome(document),
+                            term.nextRecord(collection),
+                            null,
+                            image(collection, document)));
         }
         return step(collection, edit, row.get());
     }
@@ -275,12 +282,24 @@ final class EditBatch {
             EditGroup.checkSize(after.get());
             parts.validators().check(collection, before, after.get(), operation);
         }
-        return new Step(
-                edit,
-                new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after),
-                row.id(),
-                image(collection, before),
-                after.map(document -> image(collection, document)).orElse(null));
+        return local(
+                collection,
+                new Step(
+                        edit,
+                        new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after),
+                        row.id(),
+                        image(collection, before),
+                        after.map(document -> image(collection, document)).orElse(null)));
+    }
+
+    /** Throws if a step changes a global index, so that its statement runs alone. */
+    private static Step local(CollectionEntry collection, Step step) {
+        GlobalIndexChanges.checkNone(collection, indexed(step.before()), indexed(step.after()));
+        return step;
+    }
+
+    private static GlobalIndexChanges.@Nullable Image indexed(@Nullable Image image) {
+        return image == null ? null : new GlobalIndexChanges.Image(image.document(), image.keys());
     }
 
     private Image image(CollectionEntry collection, RawDocument document) {

@@ -23,6 +23,7 @@ import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.ReservedCollections;
@@ -268,6 +269,8 @@ public final class Inserter {
                 if (placement == DocumentOwnership.UNOWNED) {
                     throw parts.guard().unowned(operation, collection);
                 }
+                GlobalIndexChanges.checkNone(
+                        collection, null, new GlobalIndexChanges.Image(ready.document, ready.keys));
                 unique.take(id, ready.keys, List.of());
                 // Building the recorded reply can fail, so it precedes the change.
                 recorded.did(ready.index, new EditOutcome(ready.document));

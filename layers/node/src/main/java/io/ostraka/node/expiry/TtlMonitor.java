@@ -12,6 +12,7 @@ import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
@@ -107,6 +108,14 @@ public final class TtlMonitor implements Runnable {
         FindQuery query = FindQuery.of(all.size() == 1 ? all.getFirst() : new Filter.And(all))
                 .collated(collation);
         try {
+            if (!collection.globalIndexes().isEmpty()) {
+                return parts.guard()
+                        .expire(
+                                operation,
+                                collection.namespace(),
+                                FilterPrinter.print(query.filter()),
+                                collation.toDocument());
+            }
             return editor.many(collection.namespace(), Selection.of(query, context), Edit.DELETE, operation)
                     .modified();
         } catch (CommandException notNow) {

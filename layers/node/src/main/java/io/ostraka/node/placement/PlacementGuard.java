@@ -3,11 +3,13 @@ package io.ostraka.node.placement;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
 /**
@@ -93,4 +95,10 @@ public interface PlacementGuard {
                     "a document of %s belongs to a key range this shard does not own", collection.namespace());
         }
     };
+
+    /** Deletes this shard's expired documents from a collection with global indexes, and returns their number. */
+    default long expire(Operation operation, Namespace namespace, BsonDocument filter, BsonDocument collation) {
+        throw ErrorCode.ILLEGAL_OPERATION.because(
+                "%s has global indexes, but this member does not run as a shard", namespace);
+    }
 }

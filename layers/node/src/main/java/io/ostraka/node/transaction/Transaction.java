@@ -19,6 +19,7 @@ import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
@@ -87,6 +88,7 @@ public final class Transaction {
     private final Set<DocumentId> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
     private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+    private final GlobalIndexChanges entryChanges = new GlobalIndexChanges();
     private View view;
     private int overlaid;
     private volatile long activeNanos;
@@ -106,6 +108,9 @@ public final class Transaction {
         commitsUpTo = snapshot.commitsUpTo();
         startedNanos = parts.clock().nanos();
         changes = parts.changes();
+        if (ParticipantOptions.maintainsGlobalIndexes(operation)) {
+            changes.collectEntryChanges(entryChanges);
+        }
         proposer = parts.proposer();
         activeNanos = startedNanos;
         locks = term.locks().begin();
@@ -258,14 +263,19 @@ public final class Transaction {
         relocatedBytes = document.size();
     }
 
-    /** Whether the current command must stop, because later statements have to see the relocated document. */
-    public boolean hasRelocated() {
-        return relocated.isPresent();
+    /** Whether the current command must stop, because the router has to finish the last statement on other shards. */
+    public boolean awaitsRouter() {
+        return relocated.isPresent() || entryChanges.bytes() > 0;
+    }
+
+    GlobalIndexChanges entryChanges() {
+        return entryChanges;
     }
 
     /** Adds the status that a router needs to a statement's reply. */
     RawDocument reply(RawDocument reply, boolean canPrepare) {
-        ParticipantReply participant = new ParticipantReply(snapshotTime, !changes.isEmpty(), canPrepare, relocated);
+        ParticipantReply participant =
+                new ParticipantReply(snapshotTime, !changes.isEmpty(), canPrepare, relocated, entryChanges.drain());
         relocated = Optional.empty();
         return routing.isPresent() ? participant.addTo(reply) : reply;
     }

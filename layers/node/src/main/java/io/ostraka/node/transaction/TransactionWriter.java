@@ -80,6 +80,7 @@ public final class TransactionWriter {
             operation.checkAlive();
             try {
                 retryable.begin(inserted);
+                transaction.entryChanges().atPosition(inserted);
                 last = Optional.of(insert(collection, document));
                 retryable.record(inserted, () -> INSERTED);
                 inserted++;
@@ -101,7 +102,7 @@ public final class TransactionWriter {
         return RetryLabels.isTransient(error.code()) || error.code().kind() != ErrorCode.Kind.USER;
     }
 
-    private RawDocument insert(CollectionEntry collection, RawDocument given) {
+    RawDocument insert(CollectionEntry collection, RawDocument given) {
         RawDocument document = parts.prepare(collection, given).compact();
         parts.validators().check(collection, document, operation);
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
@@ -139,7 +140,7 @@ public final class TransactionWriter {
     }
 
     /** Locks a collection for writing, and creates it if it is missing. */
-    private CollectionEntry writable(Namespace namespace) {
+    CollectionEntry writable(Namespace namespace) {
         parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Optional<CollectionEntry> found = found(namespace);
         if (found.isEmpty()) {
@@ -164,7 +165,7 @@ public final class TransactionWriter {
         return found(namespace, new ReadScope(namespace::equals, _ -> false));
     }
 
-    private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
+    Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
         if (OWN_DATABASES.contains(namespace.database())) {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
@@ -198,6 +199,7 @@ public final class TransactionWriter {
     private static boolean isSame(CollectionEntry now, CollectionEntry then) {
         return now.namespace().equals(then.namespace())
                 && now.options().equals(then.options())
+                && now.globalIndexes().equals(then.globalIndexes())
                 && shapes(now).equals(shapes(then));
     }
 
@@ -218,6 +220,16 @@ public final class TransactionWriter {
                         "A range of %s is being migrated to another shard. Retry the transaction.",
                         collection.namespace());
         }
+    }
+
+    /** Throws WriteConflict if a document that the snapshot lacks has been inserted since, or is being inserted. */
+    void checkStillAbsent(CollectionEntry collection, RawDocument document) {
+        take(
+                collection,
+                transaction.term().nextRecord(collection),
+                parts.indexer().keys(collection, document),
+                List.of());
+        checkOwned(collection, DocumentOwnership.shardKey(collection, document));
     }
 
     /** Locks a document's unique keys, and checks that they are free both in the snapshot and now. */
@@ -363,7 +375,7 @@ public final class TransactionWriter {
         return within.contains(DocumentOwnership.shardKey(collection, document), document);
     }
 
-    private EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
+    EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
             lock(collection, id, keyBefore);

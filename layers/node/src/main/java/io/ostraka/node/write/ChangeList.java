@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /** The Changes of one proposal being evaluated: records, index entries, counters and oplog rows kept in step. One thread. */
 public final class ChangeList {
@@ -73,6 +74,7 @@ public final class ChangeList {
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean ofServer;
+    private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
     /**
      * @param wallMillis for the oplog rows
@@ -241,6 +243,9 @@ public final class ChangeList {
 
     public void insert(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+        if (owned && !collection.globalIndexes().isEmpty()) {
+            changeEntries(collection, null, new GlobalIndexChanges.Image(document, keys));
+        }
         addsTo(collection);
         int at = putNew(collection, id, document, keys, owned);
         records++;
@@ -274,6 +279,20 @@ public final class ChangeList {
         records++;
     }
 
+    /** Allows writes that change global indexes, because a router will apply the collected changes. */
+    public void collectEntryChanges(GlobalIndexChanges collector) {
+        entryChanges = Optional.of(collector);
+    }
+
+    private void changeEntries(
+            CollectionEntry collection,
+            GlobalIndexChanges.@Nullable Image before,
+            GlobalIndexChanges.@Nullable Image after) {
+        entryChanges.ifPresentOrElse(
+                collector -> collector.addWrite(collection, before, after),
+                () -> GlobalIndexChanges.checkNone(collection, before, after));
+    }
+
     private int putNew(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         int at = put(collection, id, document);
@@ -290,6 +309,12 @@ public final class ChangeList {
             List<DocumentKeys> keysBefore,
             List<DocumentKeys> keysAfter,
             boolean owned) {
+        if (owned && !collection.globalIndexes().isEmpty()) {
+            changeEntries(
+                    collection,
+                    new GlobalIndexChanges.Image(before, keysBefore),
+                    new GlobalIndexChanges.Image(after, keysAfter));
+        }
         int at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
         // Tools read the server's own documents from the log.
         if (versioned
@@ -356,6 +381,9 @@ public final class ChangeList {
 
     public void delete(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+        if (owned && !collection.globalIndexes().isEmpty()) {
+            changeEntries(collection, new GlobalIndexChanges.Image(document, keys), null);
+        }
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());

@@ -1,43 +1,29 @@
 package io.ostraka.node.write;
 
-import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
-
-import io.ostraka.core.bson.Decoding;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.view.View;
-import io.ostraka.query.collation.Collation;
-import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.DuplicateKeys;
 import io.ostraka.storage.KeyLookup;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /**
  * Whether keys are free, in a View and among the documents of the same proposal. The keys are locked by the caller. One
  * thread.
  */
 public final class UniqueCheck implements AutoCloseable {
-    /** The heap that one byte of a key of small subdocuments takes once it is decoded. */
-    private static final long DECODED_KEY_FACTOR = 48;
 
     private record Taken(int index, KeyString key) {}
 
@@ -164,49 +150,7 @@ public final class UniqueCheck implements AutoCloseable {
     }
 
     static CommandException duplicate(CollectionEntry collection, IndexEntry index, KeyString key) {
-        BsonDocument pattern = index.definition().keyPattern().toBson();
-        Collation rules = index.definition().collation();
-        var _ = Decoding.announce(Math.min(DECODED_KEY_FACTOR * key.bytes().length, MemoryBudget.HEAP.capacity()));
-        List<BsonValue> values = key.decode(index.definition().descending());
-        BsonDocument value = new BsonDocument();
-        StringJoiner text = new StringJoiner(", ", "{ ", " }");
-        int at = 0;
-        for (IndexField indexed : index.definition().fields()) {
-            String field = indexed.path().text();
-            value.append(field, values.get(at));
-            text.add(field + ": " + (rules.isSimple() ? shown(values.get(at)) : folded(values.get(at))));
-            at++;
-        }
-        return DUPLICATE_KEY
-                .because(
-                        "E11000 duplicate key error collection: %s index: %s%s dup key: %s",
-                        collection.namespace(),
-                        index.name(),
-                        rules.isSimple() ? "" : " collation: " + RawDocument.of(rules.toDocument()),
-                        text)
-                .with(new BsonDocument("keyPattern", pattern).append("keyValue", value));
-    }
-
-    /** An index with a collation has no strings but what their order is made of, which nobody can read. */
-    private static String folded(BsonValue value) {
-        return value.isString()
-                ? "\"CollationKey(0x"
-                        + HexFormat.of().formatHex(value.asString().getValue().getBytes(StandardCharsets.UTF_8))
-                        + ")\""
-                : shown(value);
-    }
-
-    private static String shown(BsonValue value) {
-        return switch (value.getBsonType()) {
-            case OBJECT_ID -> "ObjectId('" + value.asObjectId().getValue().toHexString() + "')";
-            case INT32, INT64 -> Long.toString(value.asNumber().longValue());
-            case DOUBLE -> Double.toString(value.asDouble().getValue());
-            case NULL -> "null";
-            default -> {
-                String json = RawDocument.of(new BsonDocument("v", value)).toString();
-                yield value.equals(new BsonString("")) ? "\"\"" : json.substring(6, json.length() - 1);
-            }
-        };
+        return DuplicateKeys.error(collection.namespace(), index.definition(), key);
     }
 
     /** Announces all keys that will be taken. One seek per index then covers keys that ascend beyond the stored ones. */

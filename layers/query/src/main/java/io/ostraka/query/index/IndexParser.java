@@ -30,9 +30,9 @@ import org.bson.BsonValue;
 final class IndexParser {
     static final int FIELDS_MAX = 32;
 
-    /** Options that are taken and mean nothing here. */
+    /** Accepted options that do not change a local index. The config servers handle {@code global}. */
     private static final Set<String> WITHOUT_EFFECT =
-            Set.of("background", "ns", "clustered", "dropDups", "storageEngine");
+            Set.of("background", "ns", "clustered", "dropDups", "storageEngine", "global");
 
     /** Options of all kinds of indexes. */
     private static final Set<String> OF_ALL = Set.of(

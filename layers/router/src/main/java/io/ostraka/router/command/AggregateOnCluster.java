@@ -29,6 +29,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
@@ -359,11 +360,11 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             Pipeline pipeline,
             Routing routing,
             Operation operation) {
-        Sent sent = snapshot.map(command::at).orElse(command);
+        Target target = new GlobalIndexLookup(services, routing, operation)
+                .forRead(pipeline.pushdown().filter(), command.collation(), snapshot);
+        Sent sent = snapshot.or(target::snapshot).map(command::at).orElse(command);
         Collation collation = collation(routing, sent, pipeline, operation);
-        Target target = services.gather()
-                .broadcasts()
-                .target(routing, pipeline.pushdown().filter(), sent.collation(), operation);
+
         if (target.shards().size() <= 1 && !pipeline.readsOthers()) {
             MergedCursor cursor = openWhole(sent, routing, target.shards(), operation);
             // Without any shard there are no documents, but a pipeline such as $count may answer all the same.

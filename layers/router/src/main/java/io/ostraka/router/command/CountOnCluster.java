@@ -13,10 +13,12 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -74,13 +76,14 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
     }
 
     private long count(CountRequest request, Filter filter, Routing routing, Operation operation) {
-        Target target = services.gather().broadcasts().target(routing, filter, request.collation(), operation);
+        Target target = new GlobalIndexLookup(services, routing, operation)
+                .forRead(filter, request.collation(), Optional.empty());
         boolean several = target.shards().size() > 1;
         List<ShardRequest> requests = target.shards().stream()
                 .map(shard -> ShardRequest.read(
                         shard,
-                        routing.addVersions(body(request, several, operation.request()), shard)
-                                .build()))
+                        target.pin(routing.addVersions(body(request, several, operation.request()), shard)
+                                .build())))
                 .toList();
         long sum = 0;
         for (RawDocument reply : services.gather().replies(request.database(), requests, operation)) {

@@ -14,9 +14,12 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.router.target.Target;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code distinct} on a cluster: the union of the shards' values, each once, in the order of values. */
 final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
@@ -66,13 +69,14 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     }
 
     private RawDocument values(DistinctRequest request, Filter filter, Routing routing, Operation operation) {
-        List<ShardRequest> requests =
-                services.gather().broadcasts().target(routing, filter, request.collation(), operation).shards().stream()
-                        .map(shard -> ShardRequest.read(
-                                shard,
-                                routing.addVersions(Forward.of(operation), shard)
-                                        .build()))
-                        .toList();
+        Target target = new GlobalIndexLookup(services, routing, operation)
+                .forRead(filter, request.collation(), Optional.empty());
+        List<ShardRequest> requests = target.shards().stream()
+                .map(shard -> ShardRequest.read(
+                        shard,
+                        target.pin(routing.addVersions(Forward.of(operation), shard)
+                                .build())))
+                .toList();
         List<RawDocument> replies = services.gather().replies(request.database(), requests, operation);
         try (DistinctValues union = new DistinctValues(
                 FieldPath.of(request.key()),

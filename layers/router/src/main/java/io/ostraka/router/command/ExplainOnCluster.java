@@ -27,10 +27,10 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
-import io.ostraka.router.target.Targeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +130,8 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 Pipeline.optimized(request.pipeline(), Variables.of(request.let(), services.context(operation)));
         Namespace namespace = AggregateOnCluster.namespace(request);
         return services.retry().run(namespace, operation, routing -> {
-            Target target = Targeter.of(routing, pipeline.pushdown().filter(), request.collation());
+            Target target = new GlobalIndexLookup(services, routing, operation)
+                    .explain(pipeline.pushdown().filter(), request.collation());
             Function<Optional<Pipeline.Split>, RawDocument> explain = split -> {
                 RawBuilder command = Forward.without(sent, Set.of("pipeline", "cursor", "explain"));
                 command.put(
@@ -238,7 +239,8 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     }
 
     private RawDocument explain(Explained explained, ExplainRequest request, Routing routing, Operation operation) {
-        Target target = Targeter.of(routing, explained.filter(), explained.collation());
+        Target target =
+                new GlobalIndexLookup(services, routing, operation).explain(explained.filter(), explained.collation());
         RawDocument command = target.shards().size() > 1 ? explained.part() : explained.whole();
         List<RawDocument> answers = ask(routing, target, command, request.verbosity(), operation);
         return replies.command(explained.kind(), target, answers, request, operation);

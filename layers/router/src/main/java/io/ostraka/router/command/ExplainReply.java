@@ -54,6 +54,7 @@ final class ExplainReply {
             }
         }
         BsonDocument winning = new BsonDocument("stage", new BsonString(stage)).append("shards", plans);
+        winning.putAll(target.explanation());
         target.whyBroadcast().ifPresent(why -> winning.append("whyBroadcast", new BsonString(why)));
         BsonDocument reply = new BsonDocument(
                 "queryPlanner",
@@ -134,6 +135,7 @@ final class ExplainReply {
         if (split.isEmpty()) {
             reply.remove("mergeType");
         }
+        reply.putAll(target.explanation());
         target.whyBroadcast().ifPresent(why -> reply.append("whyBroadcast", new BsonString(why)));
         BsonDocument shards = new BsonDocument();
         Iterator<ShardId> names = target.shards().iterator();

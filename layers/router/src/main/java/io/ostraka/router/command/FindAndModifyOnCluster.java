@@ -22,8 +22,8 @@ import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import io.ostraka.router.write.ConflictBackoff;
+import io.ostraka.router.write.CrossShardStatement;
 import io.ostraka.router.write.Picker;
-import io.ostraka.router.write.ShardKeyUpdates;
 import io.ostraka.router.write.UpsertDocuments;
 import io.ostraka.router.write.WriteTargets;
 import java.util.List;
@@ -59,9 +59,10 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
                 FilterParser.parse(request.query().toBson(), Variables.of(request.let(), services.context(operation)));
         return services.retry().run(namespace, operation, routing -> {
             Routing located = request.upsert() ? services.cache().orCreated(routing, operation) : routing;
+            CrossShardStatement statement = new CrossShardStatement(services, namespace);
             try (ConflictBackoff backoff = new ConflictBackoff(services, namespace, operation)) {
                 while (true) {
-                    Optional<RawDocument> reply = modify(request, filter, located, backoff, operation);
+                    Optional<RawDocument> reply = modify(request, filter, located, backoff, statement, operation);
                     if (reply.isPresent()) {
                         return reply.get();
                     }
@@ -77,13 +78,14 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
             Filter filter,
             Routing routing,
             ConflictBackoff backoff,
+            CrossShardStatement statement,
             Operation operation) {
         if (routing.isNowhere()) {
             return Optional.of(nothing(request));
         }
         Optional<ShardId> owner = owner(request, filter, routing, operation);
         if (owner.isPresent()) {
-            return send(toShard(Forward.of(operation), routing, owner.get(), operation), routing, operation);
+            return send(toShard(Forward.of(operation), routing, owner.get(), operation), statement, operation);
         }
         Target target = Targeter.of(routing, filter, request.collation());
         backoff.beforePick(filter);
@@ -99,13 +101,13 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
                 operation);
         if (pick.found().isEmpty()) {
             return request.upsert()
-                    ? send(pick.fence(upsert(request, routing, operation)), routing, operation)
+                    ? send(pick.fence(upsert(request, routing, operation)), statement, operation)
                     : Optional.of(nothing(request));
         }
         Picker.Found found = pick.found().get();
         RawBuilder narrowed = Forward.without(operation.request(), Set.of("query", "sort", "upsert"))
                 .put("query", found.filter(request.query()));
-        return send(pick.fence(toShard(narrowed, routing, found.shard(), operation)), routing, operation)
+        return send(pick.fence(toShard(narrowed, routing, found.shard(), operation)), statement, operation)
                 .filter(reply -> touched(reply) || operation.isInTransaction());
     }
 
@@ -151,16 +153,15 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         return new ShardRequest(shard, command.build(), Map.of(), numbered);
     }
 
-    private Optional<RawDocument> send(ShardRequest request, Routing routing, Operation operation) {
-        ShardKeyUpdates keyUpdates = new ShardKeyUpdates(services, routing.namespace());
+    private Optional<RawDocument> send(ShardRequest request, CrossShardStatement statement, Operation operation) {
         ShardAnswer answer = services.gather()
                 .ask(operation.database(), List.of(request), operation)
                 .getFirst();
         if (answer instanceof ShardAnswer.Failed failed
                 && failed.error().code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
-            return keyUpdates.runInTransaction(request, operation);
+            return statement.runInTransaction(request, operation);
         }
-        keyUpdates.complete(answer.replyOrThrow(), operation);
+        statement.complete(answer.replyOrThrow(), operation);
         return Optional.of(Forward.reply(answer.replyOrThrow()));
     }
 

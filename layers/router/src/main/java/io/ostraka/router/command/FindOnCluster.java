@@ -21,6 +21,7 @@ import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
@@ -98,13 +99,14 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     }
 
     private Found open(FindRequest request, Filter filter, Routing routing, BatchReply batch, Operation operation) {
-        Target target = services.gather().broadcasts().target(routing, filter, request.collation(), operation);
+        Target target = new GlobalIndexLookup(services, routing, operation)
+                .forRead(filter, request.collation(), Optional.empty());
         boolean several = target.shards().size() > 1;
 
         OpenOnShards.Opened opened = opener.open(
                 request.database(),
                 target.shards(),
-                shard -> command(request, filter, routing, shard, several, operation),
+                shard -> target.pin(command(request, filter, routing, shard, several, operation)),
                 request.allowPartialResults(),
                 operation);
         services.gather().targets().count(TargetCounters.Kind.FIND, routing, target.shards());

@@ -16,8 +16,10 @@ import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
@@ -37,14 +39,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
  * {@code createIndexes}, {@code listIndexes}, {@code dropIndexes} and {@code collMod} on a cluster: made, dropped and changed
  * by the config servers on every shard that has chunks, or on none; listed from one. On a sharded collection a unique index must begin with
- * the shard key.
+ * the shard key, or be global.
  */
 final class IndexCommands {
     private final ClusterServices services;
@@ -92,10 +96,31 @@ final class IndexCommands {
             Routing routing = services.cache().orCreated(found, operation);
             if (routing.isSharded()) {
                 ShardKey key = routing.table().orElseThrow().key();
-                request.indexes().forEach(index -> checkUnique(key, routing, index));
+                request.indexes().stream()
+                        .filter(index -> !isGlobal(index, namespace, operation))
+                        .forEach(index -> checkUnique(key, routing, index));
             }
             return change(routing, operation);
         });
+    }
+
+    /** Whether a specification asks for a global index, or repeats a unique one that is already global. */
+    private boolean isGlobal(RawDocument index, Namespace namespace, Operation operation) {
+        boolean requested = index.get("global") instanceof BsonValue option && Values.isTrue(option);
+        if (requested && operation.isInTransaction()) {
+            throw ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot create a global index in a transaction");
+        }
+        return requested
+                || (index.find("unique") != null
+                        && globalIndex(services.cache().latest(namespace, operation), index)
+                                .isPresent());
+    }
+
+    private static Optional<GlobalIndex> globalIndex(Routing routing, RawDocument index) {
+        return routing.globalIndexes().stream()
+                .filter(global -> new BsonString(global.name()).equals(index.get("name")))
+                .findFirst();
     }
 
     private static void checkUnique(ShardKey key, Routing routing, RawDocument index) {
@@ -242,7 +267,16 @@ final class IndexCommands {
                     shard -> routing.addVersions(Forward.of(operation), shard).build(),
                     false,
                     operation);
-            return new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock());
+            UnaryOperator<RawDocument> marked = index -> globalIndex(routing, index)
+                            .filter(GlobalIndex::readable)
+                            .isPresent()
+                    ? new RawBuilder().elements(index).put("global", true).build()
+                    : index;
+            return new MergedCursor(
+                    opened.cursors(),
+                    new MergedCursor.Shape(Optional.empty(), 0, 0, marked, false),
+                    services.threads(),
+                    services.clock());
         });
         return services.cursors().open(cursor, request.namespace(), batch, false, false, operation);
     }

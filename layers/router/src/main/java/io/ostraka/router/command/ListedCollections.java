@@ -3,6 +3,7 @@ package io.ostraka.router.command;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
@@ -22,9 +23,11 @@ import org.bson.BsonValue;
  * one hears of their changes, and all others by the database's primary.
  */
 final class ListedCollections {
-    /** Copies that reshardings make: seen by nobody. */
+    /** Hides resharding copies and the entries of global indexes. */
     private static final BsonDocument NO_COPY = new BsonDocument(
-            "name", new BsonDocument("$not", new BsonDocument("$regex", new BsonString("^system\\.resharding\\."))));
+            "name",
+            new BsonDocument(
+                    "$not", new BsonDocument("$regex", new BsonString("^system\\.(resharding|globalIndex)\\."))));
 
     private final OpenOnShards opener;
 
@@ -44,7 +47,7 @@ final class ListedCollections {
         Map<ShardId, BsonArray> elsewhere = new TreeMap<>();
         BsonArray all = new BsonArray();
         contents.tracked().forEach((collection, shard) -> {
-            if (!shard.equals(primary)) {
+            if (!shard.equals(primary) && !collection.startsWith(GlobalIndex.ENTRIES_PREFIX)) {
                 elsewhere.computeIfAbsent(shard, _ -> new BsonArray()).add(new BsonString(collection));
                 all.add(new BsonString(collection));
             }

@@ -10,6 +10,7 @@ import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.value.Values;
@@ -300,7 +301,15 @@ final class StatsCommands {
                         RawDocument.of(entry.getValue()));
                 valid &= entry.getValue().getBoolean("valid", BsonBoolean.FALSE).getValue();
             }
-            return raw.close().put("valid", valid).build();
+            raw.close();
+            BsonDocument global = GlobalIndexValidation.run(services, routing, operation);
+            if (!global.isEmpty()) {
+                raw.put(GlobalIndex.FIELD, RawDocument.of(global));
+                valid &= global.values().stream()
+                        .allMatch(
+                                index -> index.asDocument().getBoolean("valid").getValue());
+            }
+            return raw.put("valid", valid).build();
         });
     }
 }

@@ -16,6 +16,8 @@ import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
+import io.ostraka.router.transaction.RoutedTransactions;
+import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -63,5 +65,39 @@ public record ClusterServices(
         List<BsonDocument> rows = new ArrayList<>();
         cursor.forEach(operation, row -> rows.add(row.toBson()));
         return rows;
+    }
+
+    /** Creates the services without contacting the cluster. {@code time} is the one that {@code client} advances. */
+    public static ClusterServices connect(
+            ClusterClient client,
+            String configServers,
+            ClusterTimeSource time,
+            Clock clock,
+            Ids ids,
+            RandomGenerator random,
+            SpillSpace spill) {
+        ConfigServers config = new ConfigServers(client, configServers);
+        Shards shards = new Shards(client, config);
+        RoutingCache cache = new RoutingCache(config, clock);
+        Threads threads = new Threads();
+        ReadTimes times = new ReadTimes(time, clock, shards, threads);
+        return new ClusterServices(
+                new ConflictQueue(),
+                config,
+                shards,
+                cache,
+                new StaleRetry(cache, times),
+                new ScatterGather(
+                        shards,
+                        threads,
+                        new RoutedTransactions(shards, threads, times::afterClient, clock, ids),
+                        times),
+                threads,
+                new CursorRegistry(CursorRegistry.Limits.DEFAULT, clock, ids),
+                time,
+                clock,
+                ids,
+                random,
+                spill);
     }
 }

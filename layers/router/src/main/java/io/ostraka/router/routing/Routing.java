@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
@@ -13,6 +14,7 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.ShardLocalGroups;
 import io.ostraka.query.timeseries.TimeSeries;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -93,5 +95,9 @@ public record Routing(
             database.ifPresent(placement -> command.put("databaseVersion", placement.version()));
         }
         return command;
+    }
+
+    public List<GlobalIndex> globalIndexes() {
+        return table.isPresent() ? table.get().head().globalIndexes() : List.of();
     }
 }

@@ -10,6 +10,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.RoutingTable;
@@ -196,7 +197,8 @@ public final class RoutingCache {
                 ShardKey.of(reply.getDocument("key")),
                 reply.getBoolean("unique", BsonBoolean.FALSE).getValue(),
                 !reply.getBoolean("unsplittable", BsonBoolean.FALSE).getValue(),
-                new Generation(reply.getObjectId("epoch").getValue(), reply.getTimestamp("timestamp")));
+                new Generation(reply.getObjectId("epoch").getValue(), reply.getTimestamp("timestamp")),
+                GlobalIndex.allIn(reply));
     }
 
     /** Forgets everything. */

@@ -39,9 +39,19 @@ public final class BroadcastMonitor {
     /** Targets a query that is about to run, as opposed to one that is only explained. */
     public Target target(Routing routing, Filter filter, Optional<RawDocument> collation, Operation operation) {
         Target target = Targeter.of(routing, filter, collation);
+        if (target.whyUntargeted().isPresent()
+                && Targeter.globalIndex(routing, filter, collation).isPresent()) {
+            return new Target(target.shards(), Optional.empty());
+        }
         if (target.whyBroadcast().isPresent()) {
             shapes.record(
-                    routing.table().orElseThrow(), filter, target.whyBroadcast().get(), operation);
+                    routing.table().orElseThrow(),
+                    filter,
+                    () -> target.whyBroadcast().orElseThrow()
+                            + Targeter.suggestGlobalIndex(routing, filter)
+                                    .map(key -> ", or run createIndex(" + key.toJson() + ", {global: true})")
+                                    .orElse(""),
+                    operation);
         }
         if (!listeners.isEmpty() && routing.isSharded()) {
             target.whyUntargeted().ifPresent(reason -> {

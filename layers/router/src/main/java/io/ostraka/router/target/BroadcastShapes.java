@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -34,14 +35,14 @@ public final class BroadcastShapes {
 
     private final Map<Shape, Totals> shapes = new ConcurrentHashMap<>();
 
-    void record(RoutingTable table, Filter filter, String cause, Operation operation) {
+    void record(RoutingTable table, Filter filter, Supplier<String> cause, Operation operation) {
         Shape shape = new Shape(
                 table.namespace(),
                 table.generation(),
                 operation.command(),
                 truncate(mask(FilterPrinter.print(filter))));
         Totals known = shapes.get(shape);
-        Totals totals = known != null ? known : create(shape, cause, operation.startedNanos());
+        Totals totals = known != null ? known : create(shape, cause.get(), operation.startedNanos());
         totals.count().increment();
         totals.lastNanos().lazySet(operation.startedNanos());
         operation.examined().chargeDurationTo(totals.nanos());

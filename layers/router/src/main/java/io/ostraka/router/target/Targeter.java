@@ -17,6 +17,7 @@ import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeyRange;
+import io.ostraka.query.plan.GlobalIndexBounds;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -229,5 +231,25 @@ public final class Targeter {
             }
         }
         return explicit;
+    }
+
+    /** Returns the entries of a global index that lead to all matches, if there is such an index. */
+    public static Optional<GlobalIndexBounds> globalIndex(
+            Routing routing, Filter filter, Optional<RawDocument> collation) {
+        return routing.globalIndexes().isEmpty()
+                ? Optional.empty()
+                : GlobalIndexBounds.choose(routing.globalIndexes(), filter, routing.collation(collation));
+    }
+
+    /** Returns the key of a global index that would target a broadcast. Booleans and nulls are too common to help. */
+    public static Optional<BsonDocument> suggestGlobalIndex(Routing routing, Filter filter) {
+        BsonDocument key = new BsonDocument();
+        FilterBounds.demanded(filter, (path, value) -> {
+            if (!value.isBoolean() && !value.isNull()) {
+                key.put(path.text(), new BsonInt32(1));
+            }
+        });
+        return Optional.of(key)
+                .filter(_ -> !key.isEmpty() && routing.timeSeries().isEmpty());
     }
 }

@@ -45,6 +45,10 @@ public final class RoutedTransaction {
     private ParticipantOptions options;
     private boolean canPrepare = true;
     private int steps;
+    /** The groups of entry changes that shards have requested and the router has not applied. */
+    private int unappliedEntries;
+
+    private boolean hasWriteError;
     private Optional<CommandException> failure = Optional.empty();
     private volatile State state = State.OPEN;
 
@@ -76,7 +80,7 @@ public final class RoutedTransaction {
 
     /** Returns whether this is the first attempt to commit. Throws NoSuchTransaction after an abort. */
     synchronized boolean startCommit() {
-        if (state == State.ABORTED || state == State.ABORTED_BY_CLIENT) {
+        if (state == State.ABORTED || state == State.ABORTED_BY_CLIENT || unappliedEntries > 0) {
             throw id.notFound();
         }
         return state == State.OPEN && moveTo(State.COMMITTING_READERS) == State.OPEN;
@@ -147,6 +151,8 @@ public final class RoutedTransaction {
         if (options.snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
             fixTime(status.time());
         }
+        unappliedEntries += status.entryChanges().size();
+        hasWriteError |= reply.find("writeErrors") != null;
         if (status.wrote()) {
             writers.add(shard);
             canPrepare &= status.canPrepare();
@@ -179,6 +185,8 @@ public final class RoutedTransaction {
     synchronized void reset() {
         participants.clear();
         writers.clear();
+        unappliedEntries = 0;
+        hasWriteError = false;
         options = initial;
         failure = Optional.empty();
     }
@@ -195,5 +203,14 @@ public final class RoutedTransaction {
     /** The first shard that wrote. It decides the outcome. */
     public synchronized Optional<ShardId> coordinator() {
         return writers.stream().findFirst();
+    }
+
+    /** Whether a participant has aborted. A further statement would only hide its error. */
+    public synchronized boolean hasFailed() {
+        return hasWriteError || failure.isPresent();
+    }
+
+    public synchronized void entriesApplied(int groups) {
+        unappliedEntries -= groups;
     }
 }

@@ -17,6 +17,7 @@ import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ import org.bson.BsonValue;
 /** Sends one write command's statements to their shards until each is done or has failed. One thread, once. */
 public final class BatchWriter {
 
+    /** A shard stops at each statement that changes a global index, and the rest are sent again. */
+    private static final int INDEXED_RUN_LENGTH = 100;
+
     private final ClusterServices services;
     private final Namespace namespace;
     private final Statements statements;
@@ -45,7 +49,8 @@ public final class BatchWriter {
     private int staleInARow;
     private final ConflictBackoff backoff;
     private final OrderedInserts inserts;
-    private final ShardKeyUpdates keyUpdates;
+    private final IndexedInserts indexedInserts;
+    private final Map<Integer, CrossShardStatement> crossShard = new HashMap<>();
     private int refreshes;
     private final Set<ShardId> asked = new HashSet<>();
 
@@ -65,7 +70,7 @@ public final class BatchWriter {
         this.result = new BatchResult(counts);
         backoff = new ConflictBackoff(services, namespace, operation);
         inserts = new OrderedInserts(services, this::route, operation);
-        keyUpdates = new ShardKeyUpdates(services, namespace);
+        indexedInserts = new IndexedInserts(services, this::route, operation);
         for (int i = 0; i < statements.size(); i++) {
             pending.add(i);
         }
@@ -84,7 +89,8 @@ public final class BatchWriter {
             stale = null;
             int before = pending.size();
             // In a transaction any error discards all inserts, so they need no order between shards.
-            if (!ordered || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {
+            if ((!ordered && !insertsEntries())
+                    || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {
                 all();
             } else if (!insertTogether()) {
                 next();
@@ -103,6 +109,14 @@ public final class BatchWriter {
         return result.toReply();
     }
 
+    /** Whether the pending documents are inserted in internal transactions, which take consecutive ones. */
+    private boolean insertsEntries() {
+        return !routing.globalIndexes().isEmpty()
+                && kind() == TargetCounters.Kind.INSERT
+                && !operation.isInTransaction()
+                && pending.size() == statements.size() - pending.first();
+    }
+
     private boolean hasAborted() {
         return operation.isInTransaction() && result.hasErrors();
     }
@@ -114,7 +128,9 @@ public final class BatchWriter {
         }
         int first = pending.first();
         try {
-            Optional<OrderedInserts.Inserted> inserted = inserts.insert(first, statements.size(), routing);
+            Optional<OrderedInserts.Inserted> inserted = insertsEntries()
+                    ? indexedInserts.insert(first, statements.size(), routing)
+                    : inserts.insert(first, statements.size(), routing);
             inserted.ifPresent(prefix -> {
                 result.add(prefix.reply().toBson());
                 result.addMatched(prefix.count());
@@ -169,9 +185,10 @@ public final class BatchWriter {
         switch (route(first)) {
             case Route.One one -> {
                 ShardBatch run = new ShardBatch(one.shard());
-                boolean goesOn = run.add(first, one.statement());
+                boolean goesOn = run.add(first, one.statement()) && !insertsEntries();
                 for (Integer index = pending.higher(first); index != null && goesOn; index = pending.higher(index)) {
-                    goesOn = route(index) instanceof Route.One more
+                    goesOn = (routing.globalIndexes().isEmpty() || run.indexes().size() < INDEXED_RUN_LENGTH)
+                            && route(index) instanceof Route.One more
                             && more.shard().equals(one.shard())
                             && run.add(index, more.statement());
                 }
@@ -179,6 +196,7 @@ public final class BatchWriter {
             }
             case Route.Picked picked -> sendPicked(first, picked);
             case Route.Many many -> sendToMany(first, many);
+            case Route.Indexed indexed -> sendIndexed(first, indexed);
             case Route.Nothing nothing -> skipUnmatched(first);
             case Route.Again again -> stale = again.stale();
             case Route.Refused refused -> fail(first, refused.error());
@@ -196,6 +214,7 @@ public final class BatchWriter {
                     batches.computeIfAbsent(one.shard(), ShardBatch::new).add(index, one.statement());
                 case Route.Picked picked -> sendPicked(index, picked);
                 case Route.Many many -> sendToMany(index, many);
+                case Route.Indexed indexed -> sendIndexed(index, indexed);
                 case Route.Nothing nothing -> skipUnmatched(index);
                 case Route.Again again -> stale = again.stale();
                 case Route.Refused refused -> fail(index, refused.error());
@@ -256,7 +275,17 @@ public final class BatchWriter {
                                 .intValue());
         try {
             if (kind() == TargetCounters.Kind.UPDATE) {
-                keyUpdates.complete(raw, operation);
+                new CrossShardStatement(services, namespace).complete(raw, operation);
+            } else if (operation.isInTransaction()) {
+                Optional<EntryWriter.Duplicate> duplicate = new EntryWriter(services, namespace, operation)
+                        .add(raw, indexes::get)
+                        .apply();
+                if (duplicate.isPresent()) {
+                    fail(duplicate.get().statement(), duplicate.get().error());
+                    return;
+                }
+            } else if (!routing.globalIndexes().isEmpty() && reply.containsKey("retriedStmtIds")) {
+                operation.writes().markDependsOnOtherShards();
             }
         } catch (CommandException error) {
             fail(indexes.getLast(), error);
@@ -295,10 +324,11 @@ public final class BatchWriter {
         relocations.forEach(statement -> relocate(statement, fence));
     }
 
-    /** Runs an update that moves its document to another shard. After a conflict the statement stays pending. */
+    /** Runs a statement that moves its document or changes a global index. After a conflict the statement stays pending. */
     private void relocate(ShardBatch statement, UnaryOperator<ShardRequest> fence) {
         try {
-            keyUpdates
+            crossShard
+                    .computeIfAbsent(statement.indexes().getFirst(), _ -> new CrossShardStatement(services, namespace))
                     .runInTransaction(fence.apply(statement.request(statements.field(), routing, operation)), operation)
                     .filter(BatchWriter::matchedOrFailed)
                     .ifPresentOrElse(reply -> took(statement, reply, fence), backoff::pause);
@@ -346,6 +376,34 @@ public final class BatchWriter {
         pending.remove(index);
         if (ordered) {
             pending.clear();
+        }
+    }
+
+    private void sendIndexed(int index, Route.Indexed route) {
+        asked.addAll(route.shards());
+        try {
+            if (new IndexedMultiWrite(services, routing, statements.field(), route.statement(), operation, result::add)
+                    .run(route.shards())) {
+                pending.remove(index);
+                return;
+            }
+        } catch (CommandException error) {
+            if (StaleRetry.isStale(error)) {
+                stale = error;
+            } else {
+                fail(index, error);
+            }
+            return;
+        }
+        // Nothing matches, but a shard must still upsert, or reject an invalid statement.
+        ShardBatch alone = new ShardBatch(route.shards().iterator().next());
+        var _ = alone.add(index, route.statement());
+        try {
+            Optional<RawDocument> reply = new CrossShardStatement(services, namespace)
+                    .runInTransaction(alone.request(statements.field(), routing, operation), operation);
+            reply.ifPresentOrElse(done -> took(alone, done, UnaryOperator.identity()), backoff::pause);
+        } catch (CommandException error) {
+            fail(index, error);
         }
     }
 
@@ -419,10 +477,12 @@ public final class BatchWriter {
                 .toList();
         CommandException staleHere = null;
         operation.proposes();
+        EntryWriter entries = new EntryWriter(services, namespace, operation);
         for (ShardAnswer answer : ask(requests)) {
             switch (answer) {
                 case ShardAnswer.Done reply -> {
-                    BsonDocument said = reply.reply().toBson();
+                    entries.add(reply.reply());
+                    BsonDocument said = Forward.reply(reply.reply()).toBson();
                     CommandException error = firstError(said);
                     if (error != null && StaleRetry.isStale(error)) {
                         staleHere = error;
@@ -446,6 +506,7 @@ public final class BatchWriter {
                 }
             }
         }
+        entries.apply().ifPresent(duplicate -> result.error(index, duplicate.error()));
         return staleHere;
     }
 

@@ -117,7 +117,7 @@ final class OrderedInserts {
     }
 
     /** Returns the lowest index of a document that was not inserted, or {@link Integer#MAX_VALUE}. */
-    private static int firstFailure(List<ShardBatch> batches, List<ShardAnswer> answers) {
+    static int firstFailure(List<ShardBatch> batches, List<ShardAnswer> answers) {
         int first = Integer.MAX_VALUE;
         for (int i = 0; i < batches.size(); i++) {
             List<Integer> indexes = batches.get(i).indexes();

@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.ReadTimes;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
@@ -95,10 +97,13 @@ public final class Picker {
             int place,
             Operation operation) {
         Optional<MergeOrder> order = MergeOrder.of(query.sort, query.parsed, routing.collation(query.collation));
-        List<ShardRequest> finds = targets.stream()
-                .map(shard -> new ShardRequest(
-                        shard, find(routing, shard, query, order.isPresent(), operation), Map.of(), true))
-                .toList();
+        Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt = time -> new GlobalIndexLookup(
+                        services, routing, operation)
+                .forWrite(targets, query.parsed, query.collation, time).stream()
+                        .map(shard -> new ShardRequest(
+                                shard, find(routing, shard, query, order.isPresent(), operation), Map.of(), true))
+                        .toList();
+        List<ShardRequest> finds = findsAt.apply(Optional.empty());
         boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
         Optional<BsonTimestamp> attempt =
                 retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
@@ -121,11 +126,11 @@ public final class Picker {
             }
         }
         Optional<Found> found = first(answers.subList(0, finds.size()), order);
-        if ((found.isEmpty() || order.isPresent()) && finds.size() > 1 && !operation.isInTransaction()) {
+        if ((found.isEmpty() || order.isPresent()) && targets.size() > 1 && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
             // The replies above have advanced this router's time past every acknowledged write.
-            List<ShardRequest> atOneTime =
-                    ReadTimes.at(services.gather().times().next(), finds);
+            BsonTimestamp time = services.gather().times().next();
+            List<ShardRequest> atOneTime = ReadTimes.at(time, findsAt.apply(Optional.of(time)));
             found = first(services.gather().ask(database, atOneTime, operation), order);
         }
         return new Pick(found, attempt);

@@ -16,6 +16,9 @@ public sealed interface Route {
     /** To all these shards: it touches whatever matches. */
     record Many(Set<ShardId> shards, RawDocument statement) implements Route {}
 
+    /** To all these shards, in transactions that maintain global indexes. */
+    record Indexed(Set<ShardId> shards, RawDocument statement) implements Route {}
+
     /** Nowhere: nothing matches. */
     record Nothing() implements Route {}
 

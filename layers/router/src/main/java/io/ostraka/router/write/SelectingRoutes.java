@@ -13,11 +13,13 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -33,12 +35,14 @@ final class SelectingRoutes {
         }
     }
 
+    private final ClusterServices services;
     private final Picker picker;
     private final BroadcastMonitor broadcasts;
     private final Variables variables;
     private final Operation operation;
 
     SelectingRoutes(ClusterServices services, Optional<RawDocument> let, Operation operation) {
+        this.services = services;
         this.picker = new Picker(services);
         this.broadcasts = services.gather().broadcasts();
         this.variables = Variables.of(let, services.context(operation));
@@ -47,6 +51,20 @@ final class SelectingRoutes {
 
     /** @param upsert nothing for a statement that makes no document */
     Route of(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
+        Route route = select(statement, index, upsert, routing);
+        // Shards reject a retryable multi-document write, and a client's transaction maintains the indexes itself.
+        if (!statement.multi()
+                || routing.globalIndexes().isEmpty()
+                || operation.options().txnNumber().isPresent()
+                || !IndexedMultiWrite.mayChangeEntries(statement.raw(), routing.globalIndexes())) {
+            return route;
+        }
+        return new Route.Indexed(
+                route instanceof Route.Many many ? many.shards() : Set.of(((Route.One) route).shard()),
+                statement.raw());
+    }
+
+    private Route select(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
         if (routing.isNowhere()) {
             return new Route.Nothing();
         }
@@ -75,7 +93,10 @@ final class SelectingRoutes {
             return new Route.One(target.single(), statement.raw());
         }
         if (statement.multi()) {
-            return new Route.Many(target.shards(), statement.raw());
+            return new Route.Many(
+                    new GlobalIndexLookup(services, routing, operation)
+                            .forWrite(target.shards(), filter, statement.collation(), Optional.empty()),
+                    statement.raw());
         }
         Picker.Query query = new Picker.Query(
                 statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());

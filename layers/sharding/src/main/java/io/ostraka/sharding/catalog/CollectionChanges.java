@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -200,6 +201,11 @@ public final class CollectionChanges {
         }
         CollectionRow now = stored(from);
         Reshardings.refuseUntilPlaced(catalog.store(), now);
+        StoredGlobalIndex.checkSettled(now.document());
+        if (!now.globalIndexes().isEmpty() && !from.database().equals(to.database())) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot rename '%s' to another database, because it has global indexes", from);
+        }
         if (target.isPresent()) {
             Reshardings.refuseUntilPlaced(catalog.store(), stored(to));
         }
@@ -346,6 +352,7 @@ public final class CollectionChanges {
             }
             CollectionRow now = stored(namespace);
             Reshardings.refuseDuring(catalog.store(), now);
+            StoredGlobalIndex.checkSettled(now.document());
             CollectionRow row = now.refined(key, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
@@ -393,6 +400,7 @@ public final class CollectionChanges {
             }
             CollectionRow now = stored(namespace);
             Reshardings.refuseDuring(catalog.store(), now);
+            StoredGlobalIndex.checkSettled(now.document());
             CollectionRow row = now.inForm(form, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));

@@ -118,7 +118,9 @@ public record CollectionRow(
 
     /** Whether chunks may be moved at all. */
     public boolean mayMove() {
-        return document.getBoolean("allowMigrations", BsonBoolean.TRUE).getValue() && !Reshardings.isMarked(this);
+        return document.getBoolean("allowMigrations", BsonBoolean.TRUE).getValue()
+                && !Reshardings.isMarked(this)
+                && globalIndexes().stream().allMatch(StoredGlobalIndex::isSettled);
     }
 
     /**
@@ -126,13 +128,21 @@ public record CollectionRow(
      *
      * @param unsplittable whether it is tracked only because it is not on its database's primary
      */
-    public record Form(ShardKey key, boolean unique, boolean unsplittable) {}
+    public record Form(ShardKey key, boolean unique, boolean unsplittable, List<StoredGlobalIndex> converted) {
+        public Form(ShardKey key, boolean unique, boolean unsplittable) {
+            this(key, unique, unsplittable, List.of());
+        }
+    }
 
     /** The collection in another form, in a new generation; balanced again if it was held still for the change. */
     public CollectionRow inForm(Form form, Generation newGeneration, long wallMillis) {
         BsonDocument row = refined(form.key, newGeneration, wallMillis).document;
         row.put("unique", BsonBoolean.valueOf(form.unique));
         row.put("noBalance", BsonBoolean.FALSE);
+        // The local indexes are enough on one shard.
+        if (form.unsplittable || !form.converted.isEmpty()) {
+            StoredGlobalIndex.putInto(row, form.converted);
+        }
         if (form.unsplittable) {
             row.put("unsplittable", BsonBoolean.TRUE);
         } else {
@@ -185,5 +195,9 @@ public record CollectionRow(
     public CollectionRow withTimeSeries(BsonDocument options) {
         return new CollectionRow(
                 namespace, uuid, key, generation, document.clone().append("timeseriesFields", options));
+    }
+
+    public List<StoredGlobalIndex> globalIndexes() {
+        return StoredGlobalIndex.allOf(document);
     }
 }

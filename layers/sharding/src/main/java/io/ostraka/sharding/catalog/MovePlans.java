@@ -95,6 +95,9 @@ public final class MovePlans {
                         throw RESHARD_COLLECTION_IN_PROGRESS.because(
                                 "Cannot migrate chunks of '%s' while it is being resharded", namespace);
                     }
+                    catalog.collection(namespace)
+                            .map(CollectionRow::document)
+                            .ifPresent(StoredGlobalIndex::checkSettled);
                     boolean allowed = catalog.collection(namespace)
                             .map(CollectionRow::mayMove)
                             .orElse(true);

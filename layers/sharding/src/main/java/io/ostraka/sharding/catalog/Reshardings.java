@@ -74,6 +74,7 @@ public final class Reshardings {
 
     /** The same. @throws io.ostraka.core.error.CommandException 338 from the beginning of a copy until all shards have it */
     static void refuseDuring(CatalogStore store, CollectionRow row) {
+        StoredGlobalIndex.checkNotEntries(row.namespace());
         RetainedLayout.reject(row, "change");
         if (isMarked(row)) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
@@ -108,6 +109,7 @@ public final class Reshardings {
      * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now; 338 if another resharding has begun
      */
     public void begin(ReshardPlan plan) {
+        StoredGlobalIndex.checkNotEntries(plan.namespace());
         catalog.locked(plan.namespace(), () -> {
             CollectionRow row = catalog.collection(plan.namespace())
                     .filter(found -> found.uuid().equals(plan.uuid())

@@ -25,6 +25,8 @@ public final class ShapeChanges {
 
     /** Asked under the collection's lock. @throws io.ostraka.core.error.CommandException 117 while one runs */
     static void refuseDuring(CatalogStore store, Namespace namespace) {
+        store.get(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString()))
+                .ifPresent(StoredGlobalIndex::checkSettled);
         if (store.get(COORDINATORS, id(namespace)).isPresent()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "The indexes or options of '%s' are being changed. Retry when that finishes.", namespace);

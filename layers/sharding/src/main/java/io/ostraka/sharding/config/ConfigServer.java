@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
@@ -33,6 +34,7 @@ import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.ChunkQueries;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
+import io.ostraka.sharding.config.collections.GlobalIndexService;
 import io.ostraka.sharding.config.collections.RefineCommand;
 import io.ostraka.sharding.config.collections.SetShardKeyCommand;
 import io.ostraka.sharding.config.collections.ShardCollectionCommand;
@@ -67,6 +69,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -95,7 +98,8 @@ public final class ConfigServer implements AutoCloseable {
             Ids ids,
             String address,
             Supplier<String> connectionString,
-            Balancer.Limits balancer) {}
+            Balancer.Limits balancer,
+            Supplier<GlobalIndexWorker> indexWorkers) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigServer.class);
     private static final long LOOKS_NANOS = 2_000_000_000;
@@ -113,6 +117,7 @@ public final class ConfigServer implements AutoCloseable {
     private final TransitionCounters transitions = new TransitionCounters();
     private final IndexConsistencyChecker indexLooks;
     private final TemporaryCollectionLeases leases;
+    private final GlobalIndexService globalIndexes;
     private volatile ObjectId clusterId;
 
     private ConfigServer(Parts parts) {
@@ -161,6 +166,7 @@ public final class ConfigServer implements AutoCloseable {
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
         merger = new AutoMerger(services, zones, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
+        globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed, this::execute);
         leases = new TemporaryCollectionLeases(services, untilClosed);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
@@ -194,6 +200,7 @@ public final class ConfigServer implements AutoCloseable {
         server.balancer.start();
         server.merger.start();
         server.leases.start();
+        server.globalIndexes.start();
         server.indexLooks.start();
         server.threads.execute(server::tellShards);
         return server;
@@ -287,7 +294,8 @@ public final class ConfigServer implements AutoCloseable {
 
     /** What runs here for the cluster, for {@code $currentOp}. */
     public List<BsonDocument> running() {
-        return new RunningChanges(services).rows();
+        return Stream.concat(new RunningChanges(services).rows().stream(), globalIndexes.currentOperations().stream())
+                .toList();
     }
 
     /** What a config server's primary adds to {@code serverStatus.shardingStatistics}. */
@@ -323,7 +331,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
-        ShardCollectionCommand sharding = new ShardCollectionCommand(services, zones);
+        ShardCollectionCommand sharding = new ShardCollectionCommand(services, zones, globalIndexes);
         all.add(sharding);
         ReshardCommands resharding = new ReshardCommands(services);
         all.add(new SetShardKeyCommand(services, sharding, resharding));
@@ -332,7 +340,8 @@ public final class ConfigServer implements AutoCloseable {
         all.add(new MovePrimaryCommand(services));
         all.addAll(new MoveCollectionCommands(services, moves).all());
         all.addAll(resharding.all());
-        all.add(ChangeCollectionCommand.of(services));
+        all.add(ChangeCollectionCommand.of(services, globalIndexes));
+        all.add(globalIndexes.expireCommand());
         all.add(CheckMetadataCommand.of(services));
         AddShardCommand adding = new AddShardCommand(services, () -> clusterId, parts.connectionString());
         all.add(adding);
@@ -352,5 +361,6 @@ public final class ConfigServer implements AutoCloseable {
         leases.close();
         indexLooks.close();
         threads.shutdownNow();
+        globalIndexes.close();
     }
 }

@@ -10,6 +10,7 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ChunkCodec;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -114,6 +115,7 @@ final class RoutingCommands {
         long chunkBytes = row.map(found -> services.settings().chunkBytes(found))
                 .orElseGet(() -> services.settings().chunkBytes());
         boolean autosplit = services.settings().autosplit() && head.splittable();
+        GlobalIndex.putInto(reply, head.globalIndexes());
         row.ifPresent(found -> reply.append("formerly", found.formerly()));
         row.map(found -> found.document().get("timeseriesFields"))
                 .ifPresent(fields -> reply.append("timeseriesFields", fields));

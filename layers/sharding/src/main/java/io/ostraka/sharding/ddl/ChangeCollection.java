@@ -218,4 +218,11 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
     static CommandException abort() {
         return INDEX_BUILD_ABORTED.because("the index build was aborted: the index or its collection is being dropped");
     }
+
+    /** Validates a {@code dropIndexes} request against one shard's indexes, and returns the names that it drops. */
+    public static List<String> droppedIndexes(Request request, BsonDocument shape) {
+        ShapeChange.Drop drop = new ShapeChange.Drop(request);
+        drop.check(new BsonDocument("shard", shape));
+        return drop.going(shape);
+    }
 }

@@ -175,7 +175,7 @@ sealed interface ShapeChange {
         }
 
         /** Those of a shard that go. All means all but that of _id and those that the shard key stands on. */
-        private List<String> going(BsonDocument shape) {
+        List<String> going(BsonDocument shape) {
             BsonValue which = request.command().get("index");
             List<String> named = named(which);
             if (which.isArray() || !named.isEmpty()) {

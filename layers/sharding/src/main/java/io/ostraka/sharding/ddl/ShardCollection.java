@@ -9,7 +9,9 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.PrepareCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
@@ -30,6 +32,7 @@ import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 
 /**
@@ -63,7 +66,21 @@ public final class ShardCollection implements Coordinator {
 
             ObjectId epoch,
             BsonTimestamp timestamp,
-            long wallMillis) {
+            long wallMillis,
+            Optional<GlobalOption> conversion) {
+        public Request(
+                Namespace namespace,
+                ShardKey key,
+                Set<ShardingOption> options,
+                List<ShardId> shards,
+                int chunks,
+                List<Distribution.Home> homes,
+                ObjectId epoch,
+                BsonTimestamp timestamp,
+                long wallMillis) {
+            this(namespace, key, options, shards, chunks, homes, epoch, timestamp, wallMillis, Optional.empty());
+        }
+
         public boolean has(ShardingOption option) {
             return options.contains(option);
         }
@@ -86,6 +103,9 @@ public final class ShardCollection implements Coordinator {
                     .append("epoch", new BsonObjectId(epoch))
                     .append("timestamp", timestamp)
                     .append("at", new BsonDateTime(wallMillis))
+                    .append(
+                            GlobalOption.CONVERSION,
+                            conversion.<BsonValue>map(GlobalOption::toBson).orElse(BsonBoolean.FALSE))
                     .append("unsplittable", BsonBoolean.valueOf(has(ShardingOption.UNSPLITTABLE)));
         }
 
@@ -115,7 +135,8 @@ public final class ShardCollection implements Coordinator {
                             .toList(),
                     stored.getObjectId("epoch").getValue(),
                     stored.getTimestamp("timestamp"),
-                    stored.getDateTime("at").getValue());
+                    stored.getDateTime("at").getValue(),
+                    GlobalOption.parse(stored, GlobalOption.CONVERSION));
         }
     }
 
@@ -211,6 +232,12 @@ public final class ShardCollection implements Coordinator {
                                     "presplitHashedZones requires an empty collection, but '%s' has documents",
                                     request.namespace)
                             .toReply();
+                    yield become(State.ABORT);
+                }
+                try {
+                    var _ = converted();
+                } catch (CommandException unsupported) {
+                    error = unsupported.toReply();
                     yield become(State.ABORT);
                 }
                 yield become(participants().isEmpty() ? State.COMMIT : State.PARTICIPANTS);
@@ -327,7 +354,16 @@ public final class ShardCollection implements Coordinator {
         if (options.isDocument("timeseries")) {
             row = row.withTimeSeries(options.getDocument("timeseries"));
         }
+        StoredGlobalIndex.putInto(row.document(), converted());
         return request.has(ShardingOption.UNSPLITTABLE) ? row.unsplittable() : row;
+    }
+
+    /** Existing documents stay in one chunk, under their local unique indexes, until these are built. */
+    private List<StoredGlobalIndex> converted() {
+        return request.conversion
+                .map(option -> StoredGlobalIndex.convert(
+                        request.namespace, request.epoch, prepared.getArray("indexes"), request.key, option.zone()))
+                .orElse(List.of());
     }
 
     private List<ChunkRow> chunks() {

@@ -2,6 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
@@ -42,7 +43,8 @@ public record KnownPlacement(Optional<RoutingTable> table, long chunkBytes, bool
                             ShardKey.of(reply.getDocument("key")),
                             reply.getBoolean("unique").getValue(),
                             !reply.getBoolean("unsplittable").getValue(),
-                            new Generation(reply.getObjectId("epoch").getValue(), reply.getTimestamp("timestamp"))),
+                            new Generation(reply.getObjectId("epoch").getValue(), reply.getTimestamp("timestamp")),
+                            GlobalIndex.allIn(reply)),
                     chunks);
         } else {
             table = before.orElseThrow().with(chunks);

@@ -235,7 +235,8 @@ public final class PlacementRefresher {
             } else {
                 receive(Ownership.of(table.key(), version, KeyRanges.NONE), now);
             }
-            evaluation.setOwnership(namespace, Optional.of(now));
+            evaluation.setOwnership(
+                    namespace, Optional.of(now.withGlobalIndexes(table.head().globalIndexes())));
         }
 
         /** Who lets the writers of a change go on, perhaps late, does not let those go on who wait for a move. */

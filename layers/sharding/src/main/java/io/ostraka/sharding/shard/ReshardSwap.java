@@ -103,6 +103,7 @@ final class ReshardSwap {
                     namespace,
                     plan.hidden(),
                     Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))
+                            .withGlobalIndexes(table.head().globalIndexes())
                             .withRetainedKey(revert.map(ReshardPlan::key)));
             revert.ifPresent(back -> evaluation.put(
                     ReshardRows.DONORS,

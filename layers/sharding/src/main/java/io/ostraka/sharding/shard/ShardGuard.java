@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
@@ -52,6 +53,9 @@ public final class ShardGuard implements PlacementGuard {
             ClientLoad load) {}
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
+
+    /** The next TTL pass deletes what is left after this time. */
+    private static final long EXPIRE_MILLIS = 60_000;
 
     private final boolean ofConfigServer;
     private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
@@ -371,5 +375,23 @@ public final class ShardGuard implements PlacementGuard {
                     .table()
                     .map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard)));
         });
+    }
+
+    @Override
+    public long expire(Operation operation, Namespace namespace, BsonDocument filter, BsonDocument collation) {
+        BsonDocument request = new ExpireRequest(
+                        namespace,
+                        parts().identity().get().orElseThrow().shard(),
+                        RawDocument.of(filter),
+                        RawDocument.of(collation))
+                .toBson();
+        // The call runs aside, so that a step-down does not wait for it.
+        return operation
+                .await(CompletableFuture.supplyAsync(
+                        () -> parts().config()
+                                .call(request, operation.deadline().atMost(EXPIRE_MILLIS)),
+                        Thread::startVirtualThread))
+                .getInt64("n")
+                .getValue();
     }
 }

@@ -130,9 +130,13 @@ public record SupportingIndex(
     private void checkUniqueIndexes(CollectionEntry entry) {
         for (IndexEntry index : entry.indexes()) {
             boolean prefixed = ShardedUniqueness.isEnforceable(index.definition(), key);
-            if (index.guardsKeys() && !index.definition().isId() && !prefixed) {
+            if (index.guardsKeys()
+                    && !index.definition().isId()
+                    && !prefixed
+                    && entry.globalIndexes().stream()
+                            .noneMatch(global -> global.name().equals(index.name()))) {
                 throw INVALID_OPTIONS.because(
-                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with",
+                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with. shardCollection with globalUniqueIndexes: true, or createIndex with global: true, makes it global instead",
                         namespace,
                         index.definition().keyPattern().toBson().toJson(),
                         key,

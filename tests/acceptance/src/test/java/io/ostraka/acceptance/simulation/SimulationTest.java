@@ -113,6 +113,15 @@ class SimulationTest {
         runTransactions(WORLDS_LONG);
     }
 
+    @Test
+    void aGlobalIndexStaysExact() throws IOException {
+        shards = 3;
+        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 200)), (world, seed, number) -> {
+            new GlobalIndexScenario(world, seed, number).run();
+            lives.incrementAndGet();
+        });
+    }
+
     private void runTransactions(int worlds) throws IOException {
         shards = 3;
         run(worlds, this::transact);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonValue;
 
 /**
@@ -32,7 +33,8 @@ public final class Within {
                 .map(RawDocument::toBson)
                 .map(held -> new WriteScope.Former(
                         ShardKey.of(held.getDocument("key")),
-                        ranges(held.getArray("within").getValues())));
+                        ranges(held.getArray("within").getValues()),
+                        held.getBoolean("withId", BsonBoolean.FALSE).getValue()));
         return ranges.isEmpty() && former.isEmpty() ? Optional.empty() : Optional.of(new WriteScope(ranges, former));
     }
 
@@ -53,7 +55,8 @@ public final class Within {
         scope.former().ifPresent(former -> {
             statement
                     .openDocument(FORMER)
-                    .put("key", RawDocument.of(former.key().toBson()));
+                    .put("key", RawDocument.of(former.key().toBson()))
+                    .put("withId", former.withId());
             put(statement, "within", former.ranges());
             statement.close();
         });

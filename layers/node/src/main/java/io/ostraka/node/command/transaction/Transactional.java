@@ -2,6 +2,8 @@ package io.ostraka.node.command.transaction;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanRequest;
+import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
@@ -21,6 +23,8 @@ import org.bson.BsonString;
 public final class Transactional<R> implements CommandDecorator<R> {
     /** The commands allowed in transactions. */
     private static final Set<String> ALLOWED = Set.of(
+            WriteEntriesRequest.NAME,
+            ScanRequest.NAME,
             "aggregate",
             "bulkWrite",
             "create",

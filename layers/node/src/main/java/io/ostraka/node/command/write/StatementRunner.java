@@ -120,7 +120,7 @@ final class StatementRunner {
                     }
                 }
                 add(i, once(session, i, statement));
-                if (transaction.filter(Transaction::hasRelocated).isPresent()) {
+                if (transaction.filter(Transaction::awaitsRouter).isPresent()) {
                     stoppedEarly = true;
                     break;
                 }

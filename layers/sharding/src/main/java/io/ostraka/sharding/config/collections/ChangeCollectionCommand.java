@@ -15,6 +15,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
@@ -41,14 +42,17 @@ public final class ChangeCollectionCommand {
 
     private final ConfigServices services;
 
-    private ChangeCollectionCommand(ConfigServices services) {
+    private final GlobalIndexService globalIndexes;
+
+    private ChangeCollectionCommand(ConfigServices services, GlobalIndexService globalIndexes) {
+        this.globalIndexes = globalIndexes;
         this.services = services;
     }
 
-    public static Command<?> of(ConfigServices services) {
+    public static Command<?> of(ConfigServices services, GlobalIndexService globalIndexes) {
         return CommandSpec.internal(
                         ChangeCollectionRequest.NAME, CommandRequirements.Kind.WRITE, ChangeCollectionRequest::parse)
-                .handle(new ChangeCollectionCommand(services)::run);
+                .handle(new ChangeCollectionCommand(services, globalIndexes)::run);
     }
 
     private BsonDocument run(ChangeCollectionRequest request, Operation operation) {
@@ -60,31 +64,56 @@ public final class ChangeCollectionCommand {
         if (request.command().get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
             CollectionLookup.checkUuid(services, request.namespace(), Optional.of(uuid.asUuid()), operation);
         }
-        if (Reshardings.isMarked(row) && request.command().getFirstKey().equals("createIndexes")) {
+        StoredGlobalIndex.checkNotEntries(row.namespace());
+        return new GlobalIndexDdl(services, globalIndexes, row, operation)
+                .run(
+                        request.command(),
+                        command -> onShards(
+                                command.equals(request.command())
+                                                && !command.getFirstKey().equals("createIndexes")
+                                        ? row
+                                        : current(row),
+                                command,
+                                operation));
+    }
+
+    /** Returns a collection whose generation may have changed with its global indexes, but not for another reason. */
+    private CollectionRow current(CollectionRow row) {
+        return services.catalog()
+                .collection(row.namespace())
+                .filter(now -> now.uuid().equals(row.uuid())
+                        && now.key().equals(row.key())
+                        && now.isUnsplittable() == row.isUnsplittable())
+                .orElseThrow(() ->
+                        STALE_CONFIG.because("'%s' was resharded or dropped during the operation", row.namespace()));
+    }
+
+    static ChangeCollection.Request request(CollectionRow row, BsonDocument command) {
+        return new ChangeCollection.Request(
+                row.namespace(), row.uuid(), row.generation(), row.key(), !row.isUnsplittable(), command);
+    }
+
+    private BsonDocument onShards(CollectionRow row, BsonDocument command, Operation operation) {
+        if (Reshardings.isMarked(row) && command.getFirstKey().equals("createIndexes")) {
             Optional<BsonDocument> unchanged = services.driver()
                     .whileStill(
                             row.namespace().toString(),
                             operation.deadline(),
-                            () -> confirmIndexes(row, request.command(), operation));
+                            () -> confirmIndexes(row, command, operation));
             if (unchanged.isPresent()) {
                 return unchanged.get();
             }
         }
         RetainedLayout.reject(row, "change the options or indexes of");
-        boolean aborted = request.command().getFirstKey().equals("dropIndexes")
-                && services.driver()
-                        .abortBuild(request.namespace(), droppedIndexes(request.command()), operation.deadline());
+        boolean aborted = command.getFirstKey().equals("dropIndexes")
+                && services.driver().abortBuild(row.namespace(), droppedIndexes(command), operation.deadline());
         try {
             return services.driver()
                     .run(
-                            new ChangeCollection(new ChangeCollection.Request(
-                                    request.namespace(),
-                                    row.uuid(),
-                                    row.generation(),
-                                    row.key(),
-                                    !row.isUnsplittable(),
-                                    request.command())),
-                            operation.deadline());
+                            new ChangeCollection(request(row, command)),
+                            () -> GlobalIndexDdl.checkLocalChange(current(row), command),
+                            operation.deadline())
+                    .clone();
         } catch (CommandException gone) {
             if (aborted && gone.code() == INDEX_NOT_FOUND) {
                 return new BsonDocument("replies", new BsonDocument()); // it was only being built

@@ -14,6 +14,7 @@ import io.ostraka.node.collection.OutTarget;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
@@ -48,6 +49,7 @@ final class ClusterRename {
     BsonDocument run(ClusterRenameRequest request, Operation operation) {
         Optional<UUID> expected = CollectionUuid.of(operation);
         CollectionLookup.checkUuid(services, request.from(), expected, operation);
+        List.of(request.from(), request.to()).forEach(StoredGlobalIndex::checkNotEntries);
         boolean tracked = isTracked(request.from());
         if (!tracked && !isTracked(request.to())) {
             return new BsonDocument("renamed", BsonBoolean.FALSE);

@@ -12,11 +12,13 @@ import io.ostraka.command.request.cluster.CatalogRequests.ClusterDropDatabaseReq
 import io.ostraka.command.request.cluster.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -25,7 +27,9 @@ import io.ostraka.sharding.ddl.DropDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -63,10 +67,13 @@ public final class CollectionDdlCommands {
                                 ClusterDropCollectionRequest.NAME,
                                 CommandRequirements.Kind.WRITE,
                                 ClusterDropCollectionRequest::parse)
-                        .handle((request, operation) -> new BsonDocument(
-                                "dropped",
-                                BsonBoolean.valueOf(
-                                        drop(request.namespace(), CollectionUuid.of(operation), operation)))),
+                        .handle((request, operation) -> {
+                            StoredGlobalIndex.checkNotEntries(request.namespace());
+                            return new BsonDocument(
+                                    "dropped",
+                                    BsonBoolean.valueOf(
+                                            drop(request.namespace(), CollectionUuid.of(operation), operation)));
+                        }),
                 CommandSpec.internal(
                                 ClusterDropDatabaseRequest.NAME,
                                 CommandRequirements.Kind.WRITE,
@@ -131,6 +138,9 @@ public final class CollectionDdlCommands {
                 .collection(namespace)
                 .filter(now -> now.formerly().contains(new BsonBinary(row.get().uuid())))
                 .isPresent();
+        if (!row.get().globalIndexes().isEmpty()) {
+            dropUnusedEntries(command, operation);
+        }
         // A copy that was begun just then has become the collection, which is still there.
         return !wasCopied || drop(namespace, expected, command, operation);
     }
@@ -138,7 +148,9 @@ public final class CollectionDdlCommands {
     private BsonDocument dropDatabase(String database, Operation operation) {
         BsonDocument command = newCommand();
         for (CollectionRow row : services.catalog().collections(Optional.of(database))) {
-            drop(row.namespace(), Optional.empty(), command, operation);
+            if (!GlobalIndex.holdsEntries(row.namespace())) {
+                drop(row.namespace(), Optional.empty(), command, operation);
+            }
         }
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
@@ -162,6 +174,20 @@ public final class CollectionDdlCommands {
     static void checkNotReplaced(CollectionRow row, Optional<UUID> expected) {
         if (expected.isPresent() && !expected.get().equals(row.uuid())) {
             throw CollectionUuid.mismatch(row.namespace(), expected.get(), Optional.empty());
+        }
+    }
+
+    /** Drops the entries of global indexes whose collection was dropped, replaced or unsharded. */
+    void dropUnusedEntries(BsonDocument command, Operation operation) {
+        List<CollectionRow> all = services.catalog().collections(Optional.empty());
+        Set<Namespace> used = all.stream()
+                .flatMap(row -> row.globalIndexes().stream())
+                .map(StoredGlobalIndex::entries)
+                .collect(Collectors.toSet());
+        for (CollectionRow row : all) {
+            if (GlobalIndex.holdsEntries(row.namespace()) && !used.contains(row.namespace())) {
+                var _ = drop(row.namespace(), Optional.empty(), command, operation);
+            }
         }
     }
 }

@@ -20,7 +20,9 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
@@ -37,6 +39,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -64,7 +67,17 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             ShardKey key,
             long numInitialChunks,
             Set<ShardingOption> options,
-            Optional<BsonDocument> timeseries) {
+            Optional<BsonDocument> timeseries,
+            Optional<GlobalOption> conversion) {
+        Request(
+                Namespace namespace,
+                ShardKey key,
+                long numInitialChunks,
+                Set<ShardingOption> options,
+                Optional<BsonDocument> timeseries) {
+            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty());
+        }
+
         boolean has(ShardingOption option) {
             return options.contains(option);
         }
@@ -98,6 +111,10 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         "A shard key with defaults cannot be unique: a unique index treats missing and null as "
                                 + "equal, but they can be on different shards");
             }
+            if (unique && conversion.isPresent()) {
+                throw INVALID_OPTIONS.because(
+                        "unique cannot be combined with globalUniqueIndexes. Create a unique index on the shard key instead.");
+            }
             if (unique && key.hasHashed()) {
                 throw INVALID_OPTIONS.because(
                         "A hashed shard key cannot be unique. Omit 'unique' and create a unique index on the "
@@ -108,11 +125,13 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private final ConfigServices services;
     private final Zones zones;
+    private final GlobalIndexService globalIndexes;
 
-    public ShardCollectionCommand(ConfigServices services, Zones zones) {
+    public ShardCollectionCommand(ConfigServices services, Zones zones, GlobalIndexService globalIndexes) {
         super(ShardingSpecs.SHARD_COLLECTION.forwarded().withParser(ShardCollectionCommand::parseRequest));
         this.services = services;
         this.zones = zones;
+        this.globalIndexes = globalIndexes;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -134,7 +153,10 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         if (fields.bool("implicitlyCreateIndex", true)) {
             options.add(ShardingOption.IMPLICITLY_CREATE_INDEX);
         }
-        if (fields.bool("enforceUniquenessCheck", true)) {
+        Optional<GlobalOption> conversion = fields.value(GlobalOption.CONVERSION)
+                .flatMap(value ->
+                        GlobalOption.parse(new BsonDocument(GlobalOption.CONVERSION, value), GlobalOption.CONVERSION));
+        if (fields.bool("enforceUniquenessCheck", true) && conversion.isEmpty()) {
             options.add(ShardingOption.ENFORCE_UNIQUENESS_CHECK);
         }
         if (fields.bool("presplitHashedZones", false)) {
@@ -145,11 +167,28 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 key,
                 fields.wholeNumber("numInitialChunks", 0),
                 options,
-                fields.document("timeseries").map(RawDocument::toBson));
+                fields.document("timeseries").map(RawDocument::toBson),
+                conversion);
     }
 
     @Override
     public RawDocument run(Request request, Operation operation) {
+        var _ = request.conversion.map(option -> option.eligibleShards(services.catalog()));
+        RawDocument reply = shard(request, operation);
+        if (request.conversion.isPresent()) {
+            for (StoredGlobalIndex index : services.catalog()
+                    .collection(request.namespace)
+                    .map(CollectionRow::globalIndexes)
+                    .orElse(List.of())) {
+                globalIndexes.awaitSettled(request.namespace, index, operation).ifPresent(failure -> {
+                    throw failure;
+                });
+            }
+        }
+        return reply;
+    }
+
+    private RawDocument shard(Request request, Operation operation) {
         for (int begun = 1; ; begun++) {
             CollectionLookup.checkUuid(services, request.namespace, CollectionUuid.of(operation), operation);
             Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
@@ -211,7 +250,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 homes(request),
                 services.ids().objectId(),
                 services.store().tick(),
-                services.clock().wallMillis()));
+                services.clock().wallMillis(),
+                request.conversion));
         services.log(
                 "shardCollection.start",
                 request.namespace.toString(),
@@ -271,12 +311,20 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                                         request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
                                 .toBson(),
                         operation.deadline());
+        List<StoredGlobalIndex> converted = request.conversion
+                .map(option -> StoredGlobalIndex.convert(
+                        request.namespace,
+                        services.ids().objectId(),
+                        new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)),
+                        key,
+                        option.zone()))
+                .orElse(List.of());
         services.driver().settleMoves(request.namespace);
         boolean done = services.changes()
                 .makeWhole(
                         request.namespace,
                         row.uuid(),
-                        new CollectionRow.Form(key, request.has(ShardingOption.UNIQUE), false),
+                        new CollectionRow.Form(key, request.has(ShardingOption.UNIQUE), false, converted),
                         new Generation(
                                 services.ids().objectId(), services.store().tick()),
                         owner);

@@ -19,31 +19,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Moves a document to another shard when an update or upsert gives it a key that is owned there. In a transaction, the
- * shard that ran the statement deletes the document and returns its new version, which this class inserts.
+ * Finishes a statement whose effects reach other shards, in a transaction. If an update or upsert gives a document a key that is
+ * owned elsewhere, the shard deletes it and returns its new version, which this class inserts. It also writes global index entries.
+ * An instance serves one statement.
  */
 @NullMarked
-public final class ShardKeyUpdates {
+public final class CrossShardStatement {
     private final ClusterServices services;
     private final Namespace namespace;
+    private int upsertRetries;
 
-    public ShardKeyUpdates(ClusterServices services, Namespace namespace) {
+    public CrossShardStatement(ClusterServices services, Namespace namespace) {
         this.services = services;
         this.namespace = namespace;
     }
 
-    /** Inserts the relocated document of a shard's reply, if there is one. The operation is in a transaction. */
+    /** Applies the relocated document and the entry changes of a shard's reply. The operation is in a transaction. */
     public void complete(RawDocument reply, Operation operation) {
         if (reply.find("retriedStmtIds") != null || reply.find("retriedStmtId") != null) {
             // The stored result does not show whether the first attempt moved the document.
             operation.writes().markDependsOnOtherShards();
         }
         Optional<RawDocument> document = ParticipantReply.of(reply).flatMap(ParticipantReply::relocated);
+        EntryWriter entries = new EntryWriter(services, namespace, operation).add(reply);
         if (document.isEmpty()) {
+            entries.applyOrThrow();
             return;
         }
         RawDocument inserted = services.retry().run(namespace, operation, routing -> {
@@ -64,6 +69,7 @@ public final class ShardKeyUpdates {
                     operation);
         });
         throwWriteError(inserted);
+        entries.add(inserted).applyOrThrow();
     }
 
     /**
@@ -80,8 +86,7 @@ public final class ShardKeyUpdates {
                 throwWriteError(reply);
                 complete(reply, transaction.operation());
             } catch (CommandException error) {
-                // An unreachable shard has already been retried.
-                if (RetryLabels.isTransient(error.code()) && !RetryLabels.isRetryable(error.code())) {
+                if (isConflict(error) || isRacingUpsert(statement, error)) {
                     return Optional.empty();
                 }
                 // If a failover aborted the transaction, the duplicate can be the original, which has since migrated.
@@ -99,6 +104,21 @@ public final class ShardKeyUpdates {
         }
     }
 
+    /** Whether an internal transaction can be repeated after an error. An unreachable shard has already been retried. */
+    static boolean isConflict(CommandException error) {
+        return RetryLabels.isTransient(error.code()) && !RetryLabels.isRetryable(error.code());
+    }
+
+    /** An upsert that has lost a race for a unique value is routed once more, and may then match the winner's document. */
+    private boolean isRacingUpsert(ShardRequest request, CommandException error) {
+        RawDocument statement = request.sequences()
+                .getOrDefault("updates", List.of(request.command()))
+                .getFirst();
+        return error.code() == ErrorCode.DUPLICATE_KEY
+                && BsonBoolean.TRUE.equals(statement.get("upsert"))
+                && upsertRetries++ == 0;
+    }
+
     private Optional<PlacementVersion> cachedVersion(Operation operation) {
         return services.cache().get(namespace, operation).table().map(RoutingTable::highest);
     }
@@ -109,7 +129,7 @@ public final class ShardKeyUpdates {
                 .getFirst();
     }
 
-    private static void throwWriteError(RawDocument reply) {
+    static void throwWriteError(RawDocument reply) {
         if (reply.get("writeErrors") instanceof BsonArray errors) {
             BsonDocument error = errors.getFirst().asDocument().clone();
             error.remove("index");

@@ -1,0 +1,57 @@
+package io.ostraka.core.placement;
+
+import io.ostraka.core.bson.RawDocument;
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An index whose keys are also stored in a sharded collection of their own; see docs/internals/global-indexes.md. A collection
+ * gets a new generation whenever its global indexes change, so routers and shards agree on them.
+ *
+ * @param spec the definition of the local index, as {@code listIndexes} reports it
+ * @param entries the collection of its entries
+ * @param readable whether it is complete. Writers maintain it in either case.
+ */
+@NullMarked
+public record GlobalIndex(String name, RawDocument spec, Namespace entries, boolean readable) {
+    public static final String FIELD = "globalIndexes";
+    public static final String ENTRIES_PREFIX = "system.globalIndex.";
+
+    public static boolean holdsEntries(Namespace namespace) {
+        return namespace.collection().startsWith(ENTRIES_PREFIX);
+    }
+
+    public static GlobalIndex parse(BsonDocument stored) {
+        BsonDocument spec = stored.getDocument("spec");
+        return new GlobalIndex(
+                spec.getString("name").getValue(),
+                RawDocument.of(spec),
+                Namespace.parse(stored.getString("entries").getValue()),
+                stored.getBoolean("readable").getValue());
+    }
+
+    public BsonDocument toBson() {
+        return new BsonDocument("spec", spec.toBson())
+                .append("entries", new BsonString(entries.toString()))
+                .append("readable", BsonBoolean.valueOf(readable));
+    }
+
+    /** Reads what {@link #putInto} has written. */
+    public static List<GlobalIndex> allIn(BsonDocument holder) {
+        return holder.getArray(FIELD, new BsonArray()).stream()
+                .map(each -> parse(each.asDocument()))
+                .toList();
+    }
+
+    public static void putInto(BsonDocument holder, List<GlobalIndex> indexes) {
+        if (!indexes.isEmpty()) {
+            holder.put(
+                    FIELD,
+                    new BsonArray(indexes.stream().map(GlobalIndex::toBson).toList()));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.ostraka.core.placement;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One key of one document in a global index.
+ *
+ * @param id hashes of the key's first value, of the whole key and, unless the index is unique, of the document's {@code _id}
+ * @param document a hash of the document's {@code _id}
+ * @param layout identifies the shard key definition that {@code shardKey} belongs to
+ * @param shardKey the document's encoded shard key
+ */
+@NullMarked
+public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBinary shardKey) {
+    private static final int FIRST_VALUE_BYTES = 8;
+    private static final int KEY_BYTES = 20;
+    private static final int DOCUMENT_BYTES = 12;
+    private static final int ID_BYTES = FIRST_VALUE_BYTES + KEY_BYTES + DOCUMENT_BYTES;
+
+    /** The IDs from {@code first} to {@code last}, both included. */
+    public record IdRange(BsonBinary first, BsonBinary last) {
+        public static IdRange ofFirstValue(BsonValue value) {
+            return startingWith(ByteBuffer.allocate(ID_BYTES).put(hash(List.of(value)), 0, FIRST_VALUE_BYTES));
+        }
+
+        public static IdRange ofKey(List<BsonValue> key, boolean unique) {
+            IdRange all = startingWith(prefix(key));
+            return unique ? new IdRange(all.first, all.first) : all;
+        }
+
+        private static IdRange startingWith(ByteBuffer prefix) {
+            byte[] last = prefix.array().clone();
+            Arrays.fill(last, prefix.position(), ID_BYTES, (byte) 0xFF);
+            return new IdRange(new BsonBinary(prefix.array()), new BsonBinary(last));
+        }
+    }
+
+    public static GlobalIndexEntry of(
+            List<BsonValue> key, boolean unique, BsonValue documentId, long layout, byte[] shardKey) {
+        byte[] document = hash(List.of(documentId));
+        return new GlobalIndexEntry(
+                new BsonBinary(prefix(key)
+                        .put(document, 0, unique ? 0 : DOCUMENT_BYTES)
+                        .array()),
+                ByteBuffer.wrap(document).getLong(),
+                layout,
+                new BsonBinary(shardKey));
+    }
+
+    /** Resharding changes the UUID, and refining adds fields. A rename or migration changes neither. */
+    public static long layoutOf(UUID collection, ShardKey key) {
+        return (collection.getMostSignificantBits() ^ collection.getLeastSignificantBits()) + key.size();
+    }
+
+    /** Returns the first ID of one of several equal parts of all IDs. */
+    public static BsonBinary startOfPart(int part, int parts) {
+        return new BsonBinary(ByteBuffer.allocate(ID_BYTES)
+                .putInt((int) (((long) part << Integer.SIZE) / parts))
+                .array());
+    }
+
+    public static GlobalIndexEntry parse(RawDocument stored) {
+        return new GlobalIndexEntry(
+                stored.get("_id").asBinary(),
+                stored.find("d").int64(),
+                stored.find("l").int64(),
+                stored.get("k").asBinary());
+    }
+
+    public RawDocument toRaw() {
+        return new RawBuilder(128)
+                .put("_id", id)
+                .put("d", document)
+                .put("l", layout)
+                .put("k", shardKey)
+                .build();
+    }
+
+    /** Documents with different shard keys can share an {@code _id}, so the shard keys count where they are comparable. */
+    public boolean isOfSameDocument(GlobalIndexEntry other) {
+        return document == other.document && (layout != other.layout || shardKey.equals(other.shardKey));
+    }
+
+    private static ByteBuffer prefix(List<BsonValue> key) {
+        byte[] whole = hash(key);
+        return ByteBuffer.allocate(ID_BYTES)
+                .put(key.size() == 1 ? whole : hash(key.subList(0, 1)), 0, FIRST_VALUE_BYTES)
+                .put(whole, FIRST_VALUE_BYTES, KEY_BYTES);
+    }
+
+    private static byte[] hash(List<BsonValue> values) {
+        try {
+            return MessageDigest.getInstance("SHA-256")
+                    .digest(KeyString.of(values.toArray(BsonValue[]::new)).bytes());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JDK has SHA-256", e);
+        }
+    }
+}

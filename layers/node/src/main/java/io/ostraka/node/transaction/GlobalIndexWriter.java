@@ -1,0 +1,169 @@
+package io.ostraka.node.transaction;
+
+import io.ostraka.command.transaction.EntryChanges;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanPosition;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanRequest;
+import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.GlobalIndexEntry;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.GlobalIndexChanges;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** A shard's statements for global indexes: writing entries, and scanning documents for a build. */
+@NullMarked
+public final class GlobalIndexWriter {
+    private static final int SCAN_DOCUMENTS = 500;
+    private static final int SCAN_BYTES = 4 << 20;
+    private static final Edit LOCK = Optional::of;
+
+    private final WriteParts parts;
+    private final Transaction transaction;
+    private final Operation operation;
+    private final TransactionWriter writer;
+
+    public GlobalIndexWriter(WriteParts parts, Transaction transaction, Operation operation) {
+        this.parts = parts;
+        this.transaction = transaction;
+        this.operation = operation;
+        writer = new TransactionWriter(parts, transaction, operation);
+    }
+
+    /** Returns the positions of the writes whose key belongs to another document. */
+    public List<Integer> write(WriteEntriesRequest request) {
+        Set<BsonValue> ids =
+                request.writes().stream().map(write -> write.entry().id()).collect(Collectors.toSet());
+        CollectionEntry entries = open(request.entries(), entry -> ids.contains(entry.get("_id")));
+        List<Integer> duplicates = new ArrayList<>();
+        for (int i = 0; i < request.writes().size(); i++) {
+            operation.checkAlive();
+            if (!write(
+                    entries,
+                    request.writes().get(i).kind(),
+                    request.writes().get(i).entry())) {
+                duplicates.add(i);
+            }
+        }
+        return duplicates;
+    }
+
+    /** Locks the entry even if it stays as it is, because a build may have written it since the snapshot. */
+    private boolean write(CollectionEntry entries, EntryChanges.Kind kind, GlobalIndexEntry entry) {
+        boolean removes = kind == EntryChanges.Kind.REMOVE;
+        Lookup.Found stored = Lookup.byId(transaction.view(), entries, KeyString.of(entry.id()))
+                .orElse(null);
+        if (stored == null) {
+            if (removes) {
+                writer.checkStillAbsent(entries, entry.toRaw());
+            } else {
+                var _ = writer.insert(entries, entry.toRaw());
+            }
+            return true;
+        }
+        boolean own = kind != EntryChanges.Kind.ADD
+                && GlobalIndexEntry.parse(stored.document()).isOfSameDocument(entry);
+        Edit edit = removes ? Edit.DELETE : _ -> Optional.of(entry.toRaw());
+        var _ = writer.edited(entries, stored.id(), stored.document(), own ? edit : LOCK, false);
+        return own || removes;
+    }
+
+    /** Stops before a document that another writer holds. Documents inserted after the first batch index themselves. */
+    public ScanPosition scan(ScanRequest request) {
+        CollectionEntry collection = open(request.namespace(), _ -> false);
+        GlobalIndex index = named(collection, request.index());
+        IndexEntry local = GlobalIndexChanges.local(collection, index);
+        // As a writer, this shard coordinates the commit and keeps the locks until it is decided.
+        transaction
+                .changes()
+                .noop(
+                        request.namespace(),
+                        Optional.empty(),
+                        new BsonDocument("msg", new BsonString("global index build")));
+        long after = request.position().after();
+        try (Rows records = transaction.view().records(collection)) {
+            long last = Math.min(
+                    request.position().last(),
+                    records.last() ? RecordStore.recordId(records.key()).number() : 0);
+            boolean valid = records.seek(new RecordStore(collection.ident()).key(RecordId.of(after + 1)));
+            long bytes = 0;
+            for (int count = 0;
+                    valid
+                            && count < SCAN_DOCUMENTS
+                            && bytes + transaction.entryChanges().bytes() < SCAN_BYTES;
+                    count++) {
+                RecordId id = RecordStore.recordId(records.key());
+                RawDocument document = RawDocument.of(records.value());
+                if (View.owns(collection, document)) {
+                    if (!tryLock(collection, id, document)) {
+                        break;
+                    }
+                    transaction
+                            .entryChanges()
+                            .add(
+                                    EntryChanges.Kind.ENSURE,
+                                    collection,
+                                    index,
+                                    new GlobalIndexChanges.Image(
+                                            document, List.of(parts.indexer().keys(local, document))),
+                                    Set.of());
+                }
+                after = id.number();
+                bytes += document.size();
+                valid = records.next();
+            }
+            return new ScanPosition(valid ? after : last, last);
+        }
+    }
+
+    public static GlobalIndex named(CollectionEntry collection, String name) {
+        return collection.globalIndexes().stream()
+                .filter(index -> index.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ErrorCode.INDEX_NOT_FOUND.because(
+                        "%s has no global index named %s", collection.namespace(), name));
+    }
+
+    private boolean tryLock(CollectionEntry collection, RecordId id, RawDocument document) {
+        try {
+            var _ = writer.edited(collection, id, document, LOCK, false);
+            return true;
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.WRITE_CONFLICT) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private CollectionEntry open(Namespace namespace, Predicate<RawDocument> reads) {
+        parts.guard().arrive(operation, namespace);
+        if (writer.found(namespace, new ReadScope(namespace::equals, reads)).isEmpty()) {
+            throw ErrorCode.STALE_CONFIG.because("%s does not exist on this shard", namespace);
+        }
+        return writer.writable(namespace);
+    }
+}

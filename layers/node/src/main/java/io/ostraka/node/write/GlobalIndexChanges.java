@@ -1,0 +1,156 @@
+package io.ostraka.node.write;
+
+import io.ostraka.command.transaction.EntryChanges;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.GlobalIndexEntry;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.query.plan.GlobalIndexBounds;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the entry changes of a transaction's statement. {@link ChangeList} passes every write of an owned document through it,
+ * or rejects the write if no router will apply them. Not thread-safe.
+ */
+@NullMarked
+public final class GlobalIndexChanges {
+    /** They must fit in the statement's reply. */
+    private static final int MAX_BYTES = 15 << 20;
+
+    /** A version of a document, with its keys in the local indexes. */
+    public record Image(RawDocument document, List<DocumentKeys> keys) {}
+
+    private final Map<GlobalIndex, List<EntryChanges.Change>> collected = new LinkedHashMap<>();
+    private int position;
+    private long bytes;
+
+    /** Returns the error that makes a router repeat a write in a transaction. */
+    public static CommandException needsRouter(CollectionEntry collection) {
+        return ErrorCode.WOULD_CHANGE_OWNING_SHARD.because(
+                "The write changes a global index of %s, which needs a transaction across shards. Send it through a router of this release.",
+                collection.namespace());
+    }
+
+    /** Throws {@link #needsRouter} if a write changes an entry. Null stands for no document. */
+    public static void checkNone(CollectionEntry collection, @Nullable Image before, @Nullable Image after) {
+        for (GlobalIndex index : collection.globalIndexes()) {
+            Set<KeyString> old = keys(collection, index, before).keys();
+            if (!old.equals(keys(collection, index, after).keys())
+                    || (!old.isEmpty() && !hasSameShardKey(collection, before, after))) {
+                throw needsRouter(collection);
+            }
+        }
+    }
+
+    void addWrite(CollectionEntry collection, @Nullable Image before, @Nullable Image after) {
+        boolean stays = hasSameShardKey(collection, before, after);
+        for (GlobalIndex index : collection.globalIndexes()) {
+            if (before != null) {
+                add(
+                        EntryChanges.Kind.REMOVE,
+                        collection,
+                        index,
+                        before,
+                        stays ? keys(collection, index, after).keys() : Set.of());
+            }
+            if (after != null) {
+                add(
+                        EntryChanges.Kind.ADD,
+                        collection,
+                        index,
+                        after,
+                        stays ? keys(collection, index, before).keys() : Set.of());
+            }
+        }
+    }
+
+    /** Adds a change for each of a document's keys, apart from the {@code unchanged} ones. */
+    public void add(
+            EntryChanges.Kind kind,
+            CollectionEntry collection,
+            GlobalIndex index,
+            Image image,
+            Set<KeyString> unchanged) {
+        DocumentKeys keys = keys(collection, index, image);
+        for (KeyString key : keys.keys()) {
+            if (!unchanged.contains(key)) {
+                EntryChanges.Change change = new EntryChanges.Change(
+                        kind, entry(collection, keys.index(), key, image.document), key, position);
+                collected.computeIfAbsent(index, _ -> new ArrayList<>()).add(change);
+                bytes += change.bytes();
+                if (bytes > MAX_BYTES) {
+                    throw ErrorCode.TRANSACTION_TOO_LARGE.because(
+                            "The statement changes more than %d MB of global index entries of %s on one shard. Write fewer documents or values at once.",
+                            MAX_BYTES >> 20, collection.namespace());
+                }
+            }
+        }
+    }
+
+    public static GlobalIndexEntry entry(
+            CollectionEntry collection, IndexEntry index, KeyString key, RawDocument document) {
+        ShardKey shardKey = collection.ownership().orElseThrow().key();
+        return GlobalIndexEntry.of(
+                key.decode(index.definition().descending()),
+                index.isUnique(),
+                document.get("_id"),
+                GlobalIndexEntry.layoutOf(collection.uuid(), shardKey),
+                shardKey.keyOf(document));
+    }
+
+    /** Returns the local index from whose keys the entries are computed. */
+    public static IndexEntry local(CollectionEntry collection, GlobalIndex index) {
+        return collection
+                .index(index.name())
+                .filter(found -> found.definition().collation().isSimple() || GlobalIndexBounds.hasCurrentKeys(index))
+                .orElseThrow(() -> ErrorCode.ILLEGAL_OPERATION.because(
+                        "Global index %s of %s cannot be maintained: it is missing on this shard, or was built with another ICU version. Drop it and create it again through a router.",
+                        index.name(), collection.namespace()));
+    }
+
+    private static DocumentKeys keys(CollectionEntry collection, GlobalIndex index, @Nullable Image image) {
+        IndexEntry local = local(collection, index);
+        return image == null
+                ? new DocumentKeys(local, Set.of(), 0)
+                : image.keys.stream()
+                        .filter(keys -> keys.index().ident() == local.ident())
+                        .findFirst()
+                        .orElseThrow();
+    }
+
+    private static boolean hasSameShardKey(CollectionEntry collection, @Nullable Image before, @Nullable Image after) {
+        ShardKey key = collection.ownership().orElseThrow().key();
+        return before != null && after != null && Arrays.equals(key.keyOf(before.document), key.keyOf(after.document));
+    }
+
+    /** Attributes the following changes to a document of an insert batch. */
+    public void atPosition(int next) {
+        position = next;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Removes and returns the changes. */
+    public List<EntryChanges> drain() {
+        List<EntryChanges> all = new ArrayList<>();
+        collected.forEach((index, changes) -> all.add(new EntryChanges(index, changes)));
+        collected.clear();
+        position = 0;
+        bytes = 0;
+        return all;
+    }
+}

@@ -1,0 +1,162 @@
+package io.ostraka.router.write;
+
+import io.ostraka.command.transaction.EntryChanges;
+import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
+import io.ostraka.command.transaction.ParticipantReply;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.index.DuplicateKeys;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.ShardAnswer;
+import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleRetry;
+import io.ostraka.router.routing.Routing;
+import io.ostraka.router.transaction.RoutedTransaction;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Applies the entry changes in shards' replies to the global indexes, in the same transaction. Single use. */
+@NullMarked
+final class EntryWriter {
+    private static final int REQUEST_BYTES = 8 << 20;
+
+    /** A DuplicateKey error, and the client's statement that caused it. */
+    record Duplicate(int statement, CommandException error) {}
+
+    private record Pending(EntryChanges.Change change, int statement) {}
+
+    private final ClusterServices services;
+    private final Namespace namespace;
+    private final Operation operation;
+    private final Map<GlobalIndex, List<Pending>> pending = new LinkedHashMap<>();
+    private Optional<Duplicate> duplicate = Optional.empty();
+    private int groups;
+
+    EntryWriter(ClusterServices services, Namespace namespace, Operation operation) {
+        this.services = services;
+        this.namespace = namespace;
+        this.operation = operation;
+    }
+
+    /** Adds a reply's changes. {@code statementAt} maps a position in an insert batch to the client's statement. */
+    EntryWriter add(RawDocument reply, IntUnaryOperator statementAt) {
+        for (EntryChanges group :
+                ParticipantReply.of(reply).map(ParticipantReply::entryChanges).orElse(List.of())) {
+            List<Pending> changes = pending.computeIfAbsent(group.index(), _ -> new ArrayList<>());
+            group.changes()
+                    .forEach(change -> changes.add(new Pending(change, statementAt.applyAsInt(change.position()))));
+            groups++;
+        }
+        return this;
+    }
+
+    EntryWriter add(RawDocument reply) {
+        return add(reply, _ -> 0);
+    }
+
+    void applyOrThrow() {
+        apply().ifPresent(found -> {
+            throw found.error();
+        });
+    }
+
+    /** Returns the earliest duplicate, after which the transaction cannot commit. */
+    Optional<Duplicate> apply() {
+        if (groups == 0) {
+            return Optional.empty();
+        }
+        RoutedTransaction transaction = services.gather().transactions().get(operation);
+        if (!transaction.hasFailed()) {
+            pending.forEach(this::write);
+            transaction.entriesApplied(duplicate.isEmpty() ? groups : 0);
+        }
+        return duplicate;
+    }
+
+    private void write(GlobalIndex index, List<Pending> changes) {
+        changes.sort(Comparator.comparing((Pending each) -> each.change.kind()).thenComparingInt(Pending::statement));
+        Routing routing = services.cache().get(index.entries(), operation);
+        if (routing.table().isEmpty()) {
+            routing = services.cache().newerThan(routing, operation);
+        }
+        RoutingTable table = routing.table().orElseThrow(() -> conflict(index));
+        for (Iterator<Pending> remaining = changes.iterator(); remaining.hasNext(); ) {
+            Map<ShardId, List<Pending>> byShard = new TreeMap<>();
+            for (int bytes = 0; bytes < REQUEST_BYTES && remaining.hasNext(); ) {
+                Pending next = remaining.next();
+                bytes += next.change.bytes();
+                byShard.computeIfAbsent(
+                                table.ownerOf(
+                                        table.key().keyOf(next.change.entry().toRaw())),
+                                _ -> new ArrayList<>())
+                        .add(next);
+            }
+            send(index, routing, byShard);
+        }
+    }
+
+    private void send(GlobalIndex index, Routing routing, Map<ShardId, List<Pending>> byShard) {
+        List<ShardRequest> requests = new ArrayList<>();
+        byShard.forEach((shard, changes) -> {
+            WriteEntriesRequest request = new WriteEntriesRequest(
+                    index.entries(),
+                    changes.stream()
+                            .map(each -> new WriteEntriesRequest.Write(each.change.kind(), each.change.entry()))
+                            .toList());
+            requests.add(new ShardRequest(
+                    shard, routing.addVersions(request.toBuilder(), shard).build(), request.sequences(), false));
+        });
+        for (ShardAnswer answer : services.gather().ask(index.entries().database(), requests, operation)) {
+            if (answer instanceof ShardAnswer.Failed failed && StaleRetry.isStale(failed.error())) {
+                // A caller that saw StaleConfig would repeat the statement, which has already run.
+                var _ = services.cache().newerThan(routing, operation);
+                throw conflict(index);
+            }
+            for (BsonValue position :
+                    answer.replyOrThrow().get(WriteEntriesRequest.DUPLICATES).asArray()) {
+                Pending rejected = Objects.requireNonNull(byShard.get(answer.shard()))
+                        .get(position.asInt32().getValue());
+                if (duplicate.isEmpty() || rejected.statement < duplicate.get().statement) {
+                    duplicate =
+                            Optional.of(new Duplicate(rejected.statement, duplicateKey(index, rejected.change.key())));
+                }
+            }
+        }
+    }
+
+    private CommandException duplicateKey(GlobalIndex index, KeyString key) {
+        IndexDefinition definition = IndexDefinition.parse(index.spec());
+        CommandException error = DuplicateKeys.error(namespace, definition, key);
+        return definition.unique() || definition.isId()
+                ? error
+                : ErrorCode.DUPLICATE_KEY
+                        .because(
+                                "%s. Two documents with this key have the same _id, which a global index cannot hold.",
+                                error.getMessage())
+                        .with(error.extra());
+    }
+
+    private CommandException conflict(GlobalIndex index) {
+        return ErrorCode.MIGRATION_CONFLICT.because(
+                "Global index %s of %s is being migrated, created or dropped. Retry the transaction.",
+                index.name(), namespace);
+    }
+}

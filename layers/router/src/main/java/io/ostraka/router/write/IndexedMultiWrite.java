@@ -1,0 +1,245 @@
+package io.ostraka.router.write;
+
+import io.ostraka.command.request.write.Within;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.WriteScope;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.MergedCursor;
+import io.ostraka.router.gather.OpenOnShards;
+import io.ostraka.router.gather.ReadForWrite;
+import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleRetry;
+import io.ostraka.router.routing.Routing;
+import io.ostraka.router.transaction.InternalTransaction;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a multi-document update or delete that may change global indexes, as a series of transactions. Cursors list the matching
+ * documents once, and each transaction writes those of a batch that still match. Single use.
+ */
+@NullMarked
+final class IndexedMultiWrite {
+    private static final int BATCH_DOCUMENTS = 500;
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final ClusterServices services;
+    private final String field;
+    private final RawDocument statement;
+    private final Operation operation;
+    private final Consumer<BsonDocument> results;
+    private final RoutingTable listedBy;
+    private Routing routing;
+
+    /**
+     * Prepares the write.
+     *
+     * @param field {@code updates} or {@code deletes}
+     * @param results receives the shards' replies once they have committed
+     */
+    IndexedMultiWrite(
+            ClusterServices services,
+            Routing routing,
+            String field,
+            RawDocument statement,
+            Operation operation,
+            Consumer<BsonDocument> results) {
+        this.services = services;
+        this.routing = routing;
+        this.field = field;
+        this.statement = statement;
+        this.operation = operation;
+        this.results = results;
+        listedBy = routing.table().orElseThrow();
+    }
+
+    /** Whether a statement names a top-level field that a global index depends on, or cannot be analyzed. */
+    static boolean mayChangeEntries(RawDocument statement, List<GlobalIndex> indexes) {
+        if (!(statement.get("u") instanceof BsonDocument operators)) {
+            return true;
+        }
+        Set<String> indexed = new HashSet<>();
+        indexes.forEach(index -> {
+            addRoots(index.spec().get("key"), indexed);
+            addRoots(index.spec().get("partialFilterExpression"), indexed);
+        });
+        Set<String> written = new HashSet<>();
+        addRoots(operators, written);
+        if (operators.get("$rename") instanceof BsonDocument renames) {
+            renames.values().stream()
+                    .filter(BsonValue::isString)
+                    .forEach(target -> written.add(root(target.asString().getValue())));
+        }
+        return !Collections.disjoint(indexed, written);
+    }
+
+    private static void addRoots(@Nullable BsonValue value, Set<String> roots) {
+        if (value instanceof BsonArray branches) {
+            branches.forEach(branch -> addRoots(branch, roots));
+        } else if (value instanceof BsonDocument fields) {
+            fields.forEach((name, nested) -> {
+                if (name.startsWith("$")) {
+                    addRoots(nested, roots);
+                } else {
+                    roots.add(root(name));
+                }
+            });
+        }
+    }
+
+    private static String root(String path) {
+        return path.split("\\.", 2)[0];
+    }
+
+    /** Returns whether any document was listed. StaleConfig means that nothing was written. */
+    boolean run(Set<ShardId> shards) {
+        Operation reading = operation.part(
+                "find",
+                RawDocument.EMPTY,
+                operation.options().ofWrite(routing.namespace().database()));
+        OpenOnShards.Opened opened = new OpenOnShards(
+                        services.gather(), services.shards(), services.threads(), services.clock())
+                .open(routing.namespace().database(), shards, this::find, false, reading);
+        try (MergedCursor matches =
+                new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock())) {
+            RawDocument next = matches.take(reading);
+            boolean any = next != null;
+            while (next != null) {
+                List<RawDocument> batch = new ArrayList<>();
+                for (int bytes = 0;
+                        next != null && bytes < BATCH_BYTES && batch.size() < BATCH_DOCUMENTS;
+                        next = matches.take(reading)) {
+                    batch.add(next.compact());
+                    bytes += next.size();
+                }
+                write(batch);
+            }
+            return any;
+        }
+    }
+
+    private RawDocument find(ShardId shard) {
+        // A shard's cursor can wait for a long time while the others' documents are written.
+        RawBuilder find = new RawBuilder()
+                .put("find", routing.namespace().collection())
+                .value("filter", statement.find("q"))
+                .put("batchSize", BATCH_DOCUMENTS)
+                .put("noCursorTimeout", true)
+                .openDocument("projection");
+        listedBy.key().fields().stream().map(IndexedMultiWrite::root).distinct().forEach(name -> find.put(name, 1));
+        find.close();
+        Stream.of(
+                        statement.find("collation"),
+                        statement.find("hint"),
+                        operation.request().find("let"))
+                .filter(Objects::nonNull)
+                .forEach(find::element);
+        return ReadForWrite.of(ShardRequest.read(
+                        shard, routing.addVersions(find, shard).build()))
+                .command();
+    }
+
+    /** Halves a batch that conflicts, so that busy documents cannot starve it. */
+    private void write(List<RawDocument> batch) {
+        if (batch.size() == 1) {
+            try (ConflictBackoff backoff = new ConflictBackoff(services, routing.namespace(), operation)) {
+                while (!attempt(batch)) {
+                    backoff.pause();
+                }
+            }
+        } else if (!attempt(batch)) {
+            write(batch.subList(0, batch.size() / 2));
+            write(batch.subList(batch.size() / 2, batch.size()));
+        }
+    }
+
+    private boolean attempt(List<RawDocument> batch) {
+        List<ShardRequest> requests = requests(batch);
+        operation.proposes();
+        try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
+            List<RawDocument> replies;
+            try {
+                replies = services.gather().replies(routing.namespace().database(), requests, transaction.operation());
+                replies.forEach(CrossShardStatement::throwWriteError);
+                EntryWriter entries = new EntryWriter(services, routing.namespace(), transaction.operation());
+                replies.forEach(entries::add);
+                entries.applyOrThrow();
+            } catch (CommandException error) {
+                if (StaleRetry.isStale(error)) {
+                    routing = services.cache().newerThan(routing, operation);
+                } else if (!CrossShardStatement.isConflict(error)
+                        && (error.code() != ErrorCode.TRANSACTION_TOO_LARGE || batch.size() == 1)) {
+                    throw error;
+                }
+                return false;
+            }
+            Optional<RawDocument> committed = transaction.commit();
+            committed.ifPresent(reply -> Stream.concat(replies.stream(), Stream.of(reply))
+                    .forEach(each -> results.accept(Forward.reply(each).toBson())));
+            return committed.isPresent();
+        }
+    }
+
+    private List<ShardRequest> requests(List<RawDocument> batch) {
+        RoutingTable table = routing.table()
+                .filter(_ -> routing.isOf(listedBy.head().uuid()))
+                .orElseThrow(() -> ErrorCode.QUERY_PLAN_KILLED.because(
+                        "Collection %s was dropped or renamed during the write", routing.namespace()));
+        Map<ShardId, List<RawDocument>> byShard = new TreeMap<>();
+        for (RawDocument document : batch) {
+            for (ShardId shard : table.generation().equals(listedBy.generation())
+                    ? Set.of(table.ownerOf(table.key().keyOf(document)))
+                    : table.shards()) {
+                byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(document);
+            }
+        }
+        return byShard.entrySet().stream()
+                .map(part -> {
+                    ShardBatch request = new ShardBatch(part.getKey());
+                    var _ = request.add(0, restricted(part.getValue()));
+                    return request.request(field, routing, operation);
+                })
+                .toList();
+    }
+
+    /** The filter lets the shard find the documents by {@code _id}. The scope excludes others with an equal {@code _id}. */
+    private RawDocument restricted(List<RawDocument> documents) {
+        BsonDocument ids = new BsonDocument(
+                "_id",
+                new BsonDocument(
+                        "$in",
+                        new BsonArray(
+                                documents.stream().map(each -> each.get("_id")).toList())));
+        RawBuilder restricted = Forward.without(statement, Set.of("q", "hint", "upsert", "upsertSupplied"))
+                .openDocument("q")
+                .openArray("$and")
+                .value("0", statement.find("q"))
+                .put("1", RawDocument.of(ids))
+                .close()
+                .close();
+        Within.add(restricted, WriteScope.ofDocuments(listedBy.key(), documents));
+        return restricted.build();
+    }
+}

@@ -1,0 +1,56 @@
+package io.ostraka.sharding.catalog;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.value.Values;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** The value of {@code global} or {@code globalUniqueIndexes}: {@code true}, or {@code {zone}} to confine the entries. */
+@NullMarked
+public record GlobalOption(Optional<String> zone) {
+    public static final String INDEX = "global";
+    public static final String CONVERSION = "globalUniqueIndexes";
+
+    public static Optional<GlobalOption> parse(BsonDocument holder, String field) {
+        BsonValue value = holder.get(field, BsonBoolean.FALSE);
+        if (value.isBoolean() || value.isNumber()) {
+            return Optional.of(new GlobalOption(Optional.empty())).filter(_ -> Values.isTrue(value));
+        }
+        if (value instanceof BsonDocument options
+                && options.size() == 1
+                && options.get("zone") instanceof BsonString zone) {
+            return Optional.of(new GlobalOption(Optional.of(zone.getValue())));
+        }
+        throw ErrorCode.TYPE_MISMATCH.because("%s must be a boolean or {zone: <name>}", field);
+    }
+
+    public BsonValue toBson() {
+        return zone.<BsonValue>map(name -> new BsonDocument("zone", new BsonString(name)))
+                .orElse(BsonBoolean.TRUE);
+    }
+
+    /** Returns the shards that may hold entries. Throws if the cluster cannot have such an index. */
+    public List<ShardId> eligibleShards(ClusterCatalog catalog) {
+        if (!DataFormat.GLOBAL_INDEXES.isAllowedIn(catalog.store().formatVersion())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Global indexes need the current data format. Finish the upgrade with setFeatureCompatibilityVersion.");
+        }
+        List<ShardId> shards = catalog.shards().stream()
+                .filter(shard ->
+                        !shard.draining() && zone.map(shard.zones()::contains).orElse(true))
+                .map(ShardRow::id)
+                .toList();
+        if (shards.isEmpty()) {
+            throw ErrorCode.ZONE_NOT_FOUND.because(
+                    "No shard belongs to zone '%s'; add one with sh.addShardToZone", zone.orElse(""));
+        }
+        return shards;
+    }
+}

@@ -1,0 +1,175 @@
+package io.ostraka.sharding.catalog;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.ShardedUniqueness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
+
+/** An element of {@code globalIndexes} in {@code config.collections}. It holds all that a new primary needs to continue. */
+@NullMarked
+public record StoredGlobalIndex(BsonDocument document) {
+    /** Set to request the drop. */
+    public static final String DROP = "drop";
+    /** Whether the drop includes the local index. */
+    public static final String DROP_LOCAL = "dropLocal";
+    /** The scan position of each shard, during the build. */
+    public static final String PROGRESS = "progress";
+    /** The layout that all entries refer to. */
+    public static final String LAYOUT = "layout";
+
+    /** The names are stored. */
+    public enum State {
+        /** The local indexes and the collection of entries are being created. */
+        PREPARING,
+        /** Writers maintain the index, and the existing documents are being scanned. */
+        BUILDING,
+        READY,
+        /** Writers maintain the index until no router reads it. */
+        DROPPING,
+        /** Nothing maintains the index, and its data is being deleted. */
+        REMOVING
+    }
+
+    /** Creates an index whose collection of entries has a name ending in {@code id}. */
+    public static StoredGlobalIndex create(
+            Namespace collection, String id, BsonDocument spec, State state, Optional<String> zone) {
+        BsonDocument document = new BsonDocument(
+                        "entries", new BsonString(collection.database() + "." + GlobalIndex.ENTRIES_PREFIX + id))
+                .append("state", new BsonString(state.name()));
+        zone.ifPresent(name -> document.append("zone", new BsonString(name)));
+        return new StoredGlobalIndex(document).withSpec(spec);
+    }
+
+    /** Returns global indexes for those unique indexes that single shards cannot enforce under a key. */
+    public static List<StoredGlobalIndex> convert(
+            Namespace collection, ObjectId id, BsonArray indexes, ShardKey key, Optional<String> zone) {
+        List<StoredGlobalIndex> converted = new ArrayList<>();
+        for (BsonValue spec : indexes) {
+            IndexDefinition index = IndexDefinition.parse(RawDocument.of(spec.asDocument()));
+            if (index.uniqueness() != IndexDefinition.Uniqueness.NONE
+                    && !index.isId()
+                    && !ShardedUniqueness.isEnforceable(index, key)) {
+                checkKind(index);
+                converted.add(create(
+                        collection, id.toHexString() + converted.size(), spec.asDocument(), State.BUILDING, zone));
+            }
+        }
+        return converted;
+    }
+
+    public static void checkKind(IndexDefinition index) {
+        if (!index.isOrdered()
+                || !index.fields().stream().allMatch(IndexField::isValue)
+                || index.hidden()
+                || index.uniqueness() == IndexDefinition.Uniqueness.PREPARED) {
+            throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                    "Index %s cannot be global: hashed, text, geospatial, wildcard, hidden and prepareUnique indexes are not supported",
+                    index.name());
+        }
+    }
+
+    public static List<StoredGlobalIndex> allOf(BsonDocument collection) {
+        return collection.getArray(GlobalIndex.FIELD, new BsonArray()).stream()
+                .map(each -> new StoredGlobalIndex(each.asDocument()))
+                .toList();
+    }
+
+    public static void putInto(BsonDocument collection, List<StoredGlobalIndex> indexes) {
+        collection.remove(GlobalIndex.FIELD);
+        if (!indexes.isEmpty()) {
+            collection.put(
+                    GlobalIndex.FIELD,
+                    new BsonArray(
+                            indexes.stream().map(StoredGlobalIndex::document).toList()));
+        }
+    }
+
+    /** Returns the indexes that routers and shards know of. */
+    public static List<GlobalIndex> published(BsonDocument collection) {
+        return allOf(collection).stream()
+                .filter(index -> index.state() != State.PREPARING && index.state() != State.REMOVING)
+                .map(index -> new GlobalIndex(
+                        index.name(), RawDocument.of(index.spec()), index.entries(), index.state() == State.READY))
+                .toList();
+    }
+
+    /** Throws while an index is being built or dropped, which needs the collection's name, key and owners to stay the same. */
+    public static void checkSettled(BsonDocument collection) {
+        if (!allOf(collection).stream().allMatch(StoredGlobalIndex::isSettled)) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "A global index of '%s' is being built or dropped. Retry when that finishes.",
+                    collection.getString("_id").getValue());
+        }
+    }
+
+    /** Rejects a client's DDL operation on a collection of entries. */
+    public static void checkNotEntries(Namespace namespace) {
+        if (GlobalIndex.holdsEntries(namespace)) {
+            throw ErrorCode.COMMAND_NOT_SUPPORTED.because(
+                    "Cannot change %s: it holds a global index. Run dropIndexes on the indexed collection.", namespace);
+        }
+    }
+
+    public BsonDocument spec() {
+        return document.getDocument("spec");
+    }
+
+    public String name() {
+        return spec().getString("name").getValue();
+    }
+
+    public Namespace entries() {
+        return Namespace.parse(document.getString("entries").getValue());
+    }
+
+    public State state() {
+        return State.valueOf(document.getString("state").getValue());
+    }
+
+    public Optional<String> zone() {
+        return Optional.ofNullable(document.getString("zone", null)).map(BsonString::getValue);
+    }
+
+    public boolean has(String flag) {
+        return document.getBoolean(flag, BsonBoolean.FALSE).getValue();
+    }
+
+    public boolean isSettled() {
+        return state() == State.READY && !has(DROP);
+    }
+
+    public StoredGlobalIndex with(String field, BsonValue value) {
+        return new StoredGlobalIndex(document.clone().append(field, value));
+    }
+
+    public StoredGlobalIndex in(State next) {
+        StoredGlobalIndex moved = with("state", new BsonString(next.name()));
+        moved.document.remove(PROGRESS);
+        return moved;
+    }
+
+    /** Sets the definition, with the ICU version from whose collation keys the entries are built. */
+    public StoredGlobalIndex withSpec(BsonDocument spec) {
+        BsonDocument stored = spec.clone();
+        if (stored.get("collation") instanceof BsonDocument collation
+                && !Collation.parse(collation).isSimple()) {
+            collation.put("version", new BsonString(Collation.VERSION));
+        }
+        return with("spec", stored);
+    }
+}

@@ -1,0 +1,262 @@
+package io.ostraka.sharding.config.collections;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.GlobalIndexCatalog;
+import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@code createIndexes}, {@code dropIndexes} and {@code collMod} that concerns global indexes. Single use. */
+@NullMarked
+final class GlobalIndexDdl {
+    private final ConfigServices services;
+    private final GlobalIndexService jobs;
+    private final GlobalIndexCatalog catalog;
+    private final CollectionRow collection;
+    private final Namespace namespace;
+    private final Operation operation;
+
+    GlobalIndexDdl(ConfigServices services, GlobalIndexService jobs, CollectionRow collection, Operation operation) {
+        this.services = services;
+        this.jobs = jobs;
+        this.collection = collection;
+        this.operation = operation;
+        catalog = new GlobalIndexCatalog(services.catalog());
+        namespace = collection.namespace();
+    }
+
+    /** Runs a command. {@code locally} runs what remains of it on the shards, and returns their replies. */
+    BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+        if (collection.isUnsplittable()) {
+            return locally.apply(command);
+        }
+        return switch (command.getFirstKey()) {
+            case "createIndexes" -> create(command, locally);
+            case "dropIndexes" ->
+                collection.globalIndexes().isEmpty() ? locally.apply(command) : drop(command, locally);
+            default -> locally.apply(command);
+        };
+    }
+
+    /** Throws if a command that runs on the shards alone would break a global index. The caller holds the DDL lock. */
+    static void checkLocalChange(CollectionRow collection, BsonDocument command) {
+        for (BsonValue spec :
+                collection.isUnsplittable() ? new BsonArray() : command.getArray("indexes", new BsonArray())) {
+            // The router allowed it because it was global, but it may have been dropped since.
+            IndexDefinition wanted = definition(spec.asDocument());
+            if (wanted.unique()
+                    && collection.globalIndexes().stream()
+                            .noneMatch(index -> index.name().equals(wanted.name()) && index.isSettled())) {
+                ShardedUniqueness.check(wanted, collection.key(), ErrorCode.CANNOT_CREATE_INDEX);
+            }
+        }
+        for (StoredGlobalIndex index : collection.globalIndexes()) {
+            BsonValue target = command.get("index");
+            if (command.getFirstKey().equals("collMod")
+                    && target instanceof BsonDocument change
+                    && !Set.of("name", "keyPattern", "expireAfterSeconds").containsAll(change.keySet())
+                    && (selects(change.get("name"), index) || selects(change.get("keyPattern"), index))) {
+                throw ErrorCode.INVALID_OPTIONS.because(
+                        "collMod can change only expireAfterSeconds of global index %s", index.name());
+            }
+            if (command.getFirstKey().equals("dropIndexes")
+                    && (selects(target, index) || (new BsonString("*").equals(target) && !index.isSettled()))) {
+                throw ErrorCode.STALE_CONFIG.because("Index %s became global during the operation", index.name());
+            }
+        }
+    }
+
+    private static boolean selects(@Nullable BsonValue target, StoredGlobalIndex index) {
+        return switch (target) {
+            case BsonString name -> name.getValue().equals(index.name());
+            case BsonArray names -> names.contains(new BsonString(index.name()));
+            case BsonDocument key ->
+                IndexDefinition.fields(RawDocument.of(key))
+                        .equals(definition(index.spec()).fields());
+            case null, default -> false;
+        };
+    }
+
+    private BsonDocument create(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+        List<BsonDocument> specs =
+                command.getArray("indexes").stream().map(BsonValue::asDocument).toList();
+        if (collection.globalIndexes().isEmpty()
+                && specs.stream()
+                        .allMatch(spec ->
+                                GlobalOption.parse(spec, GlobalOption.INDEX).isEmpty())) {
+            return locally.apply(command);
+        }
+        List<StoredGlobalIndex> added = new ArrayList<>();
+        List<StoredGlobalIndex> awaited = new ArrayList<>();
+        List<BsonDocument> before = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> {
+            List<BsonDocument> existing = localIndexes(services, collection, operation);
+            catalog.update(namespace, current -> register(current, specs, existing, added, awaited));
+            return existing;
+        });
+        try {
+            for (StoredGlobalIndex index : awaited) {
+                Optional<CommandException> failure = jobs.awaitSettled(namespace, index, operation);
+                if (catalog.find(namespace, index).isEmpty()) {
+                    throw failure.orElseGet(() -> ErrorCode.INDEX_BUILD_ABORTED.because(
+                            "The build of global index %s failed or was aborted by a drop", index.name()));
+                }
+            }
+            BsonDocument reply = locally.apply(command);
+            if (!added.isEmpty()) {
+                reply.getDocument("replies")
+                        .values()
+                        .forEach(shard -> shard.asDocument()
+                                .append("numIndexesBefore", new BsonInt32(before.size()))
+                                .remove("note"));
+            }
+            return reply;
+        } catch (CommandException e) {
+            operation.checkAlive();
+            if (e.code().kind() == ErrorCode.Kind.USER
+                    && services.catalog().collection(namespace).isPresent()) {
+                dropAll(added, false);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the collection's global indexes with the new ones. {@code awaited} gets all that the command names. */
+    private List<StoredGlobalIndex> register(
+            CollectionRow current,
+            List<BsonDocument> specs,
+            List<BsonDocument> existing,
+            List<StoredGlobalIndex> added,
+            List<StoredGlobalIndex> awaited) {
+        if (!current.uuid().equals(collection.uuid()) || current.isUnsplittable()) {
+            throw ErrorCode.STALE_CONFIG.because("'%s' was resharded or dropped during the operation", namespace);
+        }
+        List<StoredGlobalIndex> all = new ArrayList<>(current.globalIndexes());
+        for (BsonDocument given : specs) {
+            Optional<GlobalOption> option = GlobalOption.parse(given, GlobalOption.INDEX);
+            BsonDocument spec = (definition(given).isId() ? existing.getFirst() : given).clone();
+            spec.remove(GlobalOption.INDEX);
+            BsonString name = spec.getString("name");
+            StoredGlobalIndex known = all.stream()
+                    .filter(index -> selects(name, index))
+                    .findFirst()
+                    .orElse(null);
+            if (known != null) {
+                if (option.flatMap(GlobalOption::zone).isPresent()
+                        && !option.get().zone().equals(known.zone())) {
+                    throw ErrorCode.INDEX_OPTIONS_CONFLICT.because(
+                            "Global index %s already exists with a different zone", known.name());
+                }
+                awaited.add(known);
+            } else if (option.isPresent()) {
+                StoredGlobalIndex.checkKind(definition(spec));
+                var _ = option.get().eligibleShards(services.catalog());
+                if (current.document().containsKey("timeseriesFields")) {
+                    throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                            "Time series collection '%s' cannot have a global index", namespace);
+                }
+                StoredGlobalIndex index = StoredGlobalIndex.create(
+                                namespace,
+                                services.ids().objectId().toHexString(),
+                                spec,
+                                StoredGlobalIndex.State.PREPARING,
+                                option.get().zone())
+                        .with(
+                                StoredGlobalIndex.DROP_LOCAL,
+                                BsonBoolean.valueOf(
+                                        existing.stream().noneMatch(local -> name.equals(local.get("name")))));
+                List.of(all, added, awaited).forEach(list -> list.add(index));
+            }
+        }
+        return all;
+    }
+
+    /** Dropping the {@code _id} index removes only its global part. */
+    private BsonDocument drop(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+        BsonValue target = command.get("index");
+        BsonDocument shape = shape(services, collection, operation);
+        int before = shape.getArray("indexes").size();
+        collection.globalIndexes().forEach(index -> shape.getArray("building").add(new BsonString(index.name())));
+        List<StoredGlobalIndex> id = collection.globalIndexes().stream()
+                .filter(index ->
+                        definition(index.spec()).isId() && !(target instanceof BsonArray) && selects(target, index))
+                .toList();
+        List<String> names = new ArrayList<>(
+                id.isEmpty()
+                        ? ChangeCollection.droppedIndexes(ChangeCollectionCommand.request(collection, command), shape)
+                        : List.of());
+        List<StoredGlobalIndex> global = collection.globalIndexes().stream()
+                .filter(index -> names.contains(index.name())
+                        || (new BsonString("*").equals(target)
+                                && index.state() == StoredGlobalIndex.State.PREPARING
+                                && index.has(StoredGlobalIndex.DROP_LOCAL)))
+                .toList();
+        dropAll(id, false);
+        dropAll(global, true);
+        names.removeAll(global.stream().map(StoredGlobalIndex::name).toList());
+        BsonDocument reply = locally.apply(command.clone()
+                .append(
+                        "index",
+                        new BsonArray(names.stream().map(BsonString::new).toList())));
+        reply.getDocument("replies")
+                .values()
+                .forEach(shard -> shard.asDocument().append("nIndexesWas", new BsonInt32(before)));
+        return reply;
+    }
+
+    private void dropAll(List<StoredGlobalIndex> indexes, boolean withLocal) {
+        for (StoredGlobalIndex index : indexes) {
+            catalog.update(
+                    namespace,
+                    index,
+                    current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE)
+                            .with(
+                                    StoredGlobalIndex.DROP_LOCAL,
+                                    BsonBoolean.valueOf(withLocal || current.has(StoredGlobalIndex.DROP_LOCAL))));
+            var _ = services.driver().abortBuild(namespace, Optional.of(List.of(index.name())), operation.deadline());
+        }
+        for (StoredGlobalIndex index : indexes) {
+            var _ = jobs.awaitSettled(namespace, index, operation);
+        }
+    }
+
+    /** Returns the finished indexes of one of the collection's shards, starting with the {@code _id} index. */
+    static List<BsonDocument> localIndexes(ConfigServices services, CollectionRow collection, Operation operation) {
+        return shape(services, collection, operation).getArray("indexes").stream()
+                .map(BsonValue::asDocument)
+                .toList();
+    }
+
+    private static BsonDocument shape(ConfigServices services, CollectionRow collection, Operation operation) {
+        return services.shards()
+                .call(
+                        CollectionDdlCommands.owner(services, collection.namespace()),
+                        new ShapeRequest(collection.namespace(), collection.uuid()).toBson(),
+                        operation.deadline());
+    }
+
+    private static IndexDefinition definition(BsonDocument spec) {
+        return IndexDefinition.parse(RawDocument.of(spec));
+    }
+}

@@ -1,0 +1,276 @@
+package io.ostraka.sharding.config.collections;
+
+import io.ostraka.command.transaction.GlobalIndexRequests.BarrierRequest;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanPosition;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanRequest;
+import io.ostraka.command.transaction.GlobalIndexWorker;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndexEntry;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.GlobalIndexCatalog;
+import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.catalog.StoredGlobalIndex.State;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.ddl.Distribution;
+import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Takes one global index through its stored states. Every step can be repeated. One thread. */
+@NullMarked
+final class GlobalIndexJob {
+    private static final long STORE_PROGRESS_MILLIS = 1_000;
+    private static final Duration CONFLICT_DELAY = Duration.ofMillis(5);
+    private static final ShardKey ENTRY_KEY = ShardKey.parse(new BsonDocument("_id", new BsonInt32(1)));
+
+    private final ConfigServices services;
+    private final GlobalIndexCatalog catalog;
+    private final GlobalIndexWorker worker;
+    private final Operation operation;
+    private final CollectionRow collection;
+    private final Namespace namespace;
+    private final StoredGlobalIndex index;
+
+    GlobalIndexJob(
+            ConfigServices services,
+            GlobalIndexWorker worker,
+            CollectionRow collection,
+            StoredGlobalIndex index,
+            Operation operation) {
+        this.services = services;
+        this.worker = worker;
+        this.collection = collection;
+        this.index = index;
+        this.operation = operation;
+        catalog = new GlobalIndexCatalog(services.catalog());
+        namespace = collection.namespace();
+    }
+
+    static boolean isNeeded(CollectionRow collection, StoredGlobalIndex index) {
+        return !index.isSettled()
+                || !layoutOf(collection).equals(index.document().get(StoredGlobalIndex.LAYOUT));
+    }
+
+    private static BsonInt64 layoutOf(CollectionRow collection) {
+        return new BsonInt64(GlobalIndexEntry.layoutOf(collection.uuid(), collection.key()));
+    }
+
+    /** Advances the index by one state. */
+    void step() {
+        if (index.isSettled()) {
+            refreshShardKeys();
+            return;
+        }
+        services.driver().settleMoves(namespace);
+        switch (index.state()) {
+            case PREPARING, BUILDING -> {
+                if (index.has(StoredGlobalIndex.DROP)) {
+                    enter(State.REMOVING);
+                } else if (index.state() == State.PREPARING) {
+                    prepare();
+                } else {
+                    build();
+                }
+            }
+            case READY -> enter(State.DROPPING);
+            case DROPPING -> {
+                publish();
+                enter(State.REMOVING);
+            }
+            case REMOVING -> remove();
+        }
+    }
+
+    private void enter(State next) {
+        catalog.update(namespace, index, current -> current.in(next));
+    }
+
+    private void prepare() {
+        if (!IndexDefinition.parse(RawDocument.of(index.spec())).isId()) {
+            changeLocally("createIndexes", "indexes", new BsonArray(List.of(index.spec())));
+        }
+        BsonDocument resolved = localIndex()
+                .orElseThrow(() ->
+                        ErrorCode.INDEX_BUILD_ABORTED.because("Index %s was dropped during its build", index.name()));
+        StoredGlobalIndex.checkKind(IndexDefinition.parse(RawDocument.of(resolved)));
+        createEntries();
+        catalog.update(namespace, index, current -> current.withSpec(resolved).in(State.BUILDING));
+    }
+
+    private void build() {
+        createEntries();
+        publish();
+        if (scan(index.document()
+                .getDocument(StoredGlobalIndex.PROGRESS, new BsonDocument())
+                .clone())) {
+            catalog.update(
+                    namespace,
+                    index,
+                    current -> current.in(State.READY).with(StoredGlobalIndex.LAYOUT, layoutOf(collection)));
+            callOwners(new RefreshPlacementRequest(namespace, false).toBson());
+        }
+    }
+
+    /** Rewrites the entries after a change of the shard key. A migration can hide documents from the scan, which then repeats. */
+    private void refreshShardKeys() {
+        publish();
+        long placement = table().highest().major();
+        if (scan(new BsonDocument()) && table().highest().major() == placement) {
+            catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.LAYOUT, layoutOf(collection)));
+        }
+    }
+
+    /** Returns false if the index or the collection has changed meanwhile. */
+    private boolean scan(BsonDocument progress) {
+        List<ShardId> remaining = new ArrayList<>(table().shards());
+        Deadline nextStore = Deadline.in(services.clock(), STORE_PROGRESS_MILLIS);
+        while (!remaining.isEmpty()) {
+            operation.checkAlive();
+            if (catalog.find(namespace, index)
+                            .filter(current -> !current.has(StoredGlobalIndex.DROP))
+                            .isEmpty()
+                    || !table().head().uuid().equals(collection.uuid())) {
+                return false;
+            }
+            ShardId shard = remaining.removeFirst();
+            ScanPosition from = ScanPosition.parse(progress.getDocument(shard.name(), ScanPosition.START.toBson()));
+            if (from.isDone() || !table().shards().contains(shard)) {
+                continue;
+            }
+            ScanPosition next = worker.index(new ScanRequest(namespace, index.name(), from), shard, operation);
+            progress.put(shard.name(), next.toBson());
+            remaining.addLast(shard);
+            if (next.equals(from)) {
+                operation.sleep(CONFLICT_DELAY);
+            }
+            if (index.state() == State.BUILDING && nextStore.hasPassed()) {
+                catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.PROGRESS, progress));
+                nextStore = Deadline.in(services.clock(), STORE_PROGRESS_MILLIS);
+            }
+        }
+        return true;
+    }
+
+    private void remove() {
+        publish();
+        if (index.has(StoredGlobalIndex.DROP_LOCAL)) {
+            try {
+                changeLocally("dropIndexes", "index", new BsonString(index.name()));
+            } catch (CommandException e) {
+                if (e.code() != ErrorCode.INDEX_NOT_FOUND && e.code() != ErrorCode.CANNOT_DROP_SHARD_KEY_INDEX) {
+                    throw e;
+                }
+            }
+        }
+        var _ = new CollectionDdlCommands(services, operation).drop(index.entries(), Optional.empty(), operation);
+        catalog.update(
+                namespace,
+                row -> row.globalIndexes().stream()
+                        .filter(each -> !each.entries().equals(index.entries()))
+                        .toList());
+    }
+
+    /** Returns once every write follows the collection's current list of global indexes. */
+    private void publish() {
+        callOwners(new RefreshPlacementRequest(namespace, false).toBson());
+        callOwners(new BarrierRequest(namespace).toBson());
+    }
+
+    private void callOwners(BsonDocument command) {
+        table().shards().forEach(shard -> services.shards().call(shard, command, operation.deadline()));
+    }
+
+    private RoutingTable table() {
+        return services.catalog()
+                .table(namespace)
+                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped", namespace));
+    }
+
+    private Optional<BsonDocument> localIndex() {
+        return GlobalIndexDdl.localIndexes(services, collection, operation).stream()
+                .filter(spec -> spec.getString("name").getValue().equals(index.name()))
+                .findFirst();
+    }
+
+    private void changeLocally(String name, String field, BsonValue value) {
+        var _ = services.driver()
+                .run(
+                        new ChangeCollection(ChangeCollectionCommand.request(
+                                collection,
+                                new BsonDocument(name, new BsonString(namespace.collection())).append(field, value))),
+                        operation.deadline());
+    }
+
+    /** Shards the collection of entries, with one chunk on each eligible shard. */
+    private void createEntries() {
+        Namespace entries = index.entries();
+        if (services.catalog().collection(entries).isPresent()) {
+            return;
+        }
+        List<ShardId> eligible = new GlobalOption(index.zone()).eligibleShards(services.catalog());
+        List<Distribution.Home> homes = new ArrayList<>();
+        for (int part = 1; part <= eligible.size(); part++) {
+            homes.add(new Distribution.Home(
+                    homes.isEmpty() ? ENTRY_KEY.lowestBound() : homes.getLast().max(),
+                    part == eligible.size()
+                            ? ENTRY_KEY.highestBound()
+                            : new BsonDocument("_id", GlobalIndexEntry.startOfPart(part, eligible.size())),
+                    List.of(eligible.get(part - 1))));
+        }
+        BsonString name = new BsonString(entries.toString());
+        index.zone()
+                .ifPresent(zone -> services.store()
+                        .commit(List.of(new CatalogStore.Change.Put(
+                                Zones.TAGS,
+                                new BsonDocument("_id", name)
+                                        .append("ns", name)
+                                        .append("min", ENTRY_KEY.lowestBound())
+                                        .append("max", ENTRY_KEY.highestBound())
+                                        .append("tag", new BsonString(zone))))));
+        ShardId primary = services.catalog()
+                .database(namespace.database())
+                .orElseThrow(
+                        () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' was dropped", namespace.database()))
+                .primary();
+        var _ = services.driver()
+                .run(
+                        new ShardCollection(new ShardCollection.Request(
+                                entries,
+                                ENTRY_KEY,
+                                Set.of(),
+                                Stream.concat(Stream.of(primary), eligible.stream())
+                                        .distinct()
+                                        .toList(),
+                                1,
+                                homes,
+                                services.ids().objectId(),
+                                services.store().tick(),
+                                services.clock().wallMillis())),
+                        operation.deadline());
+    }
+}

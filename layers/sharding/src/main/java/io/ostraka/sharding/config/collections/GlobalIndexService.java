@@ -1,0 +1,252 @@
+package io.ostraka.sharding.config.collections;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
+import io.ostraka.command.transaction.GlobalIndexRequests.ScanPosition;
+import io.ostraka.command.transaction.GlobalIndexWorker;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.GlobalIndexCatalog;
+import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.config.services.ConfigServices;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a {@link GlobalIndexJob} for each index that needs one, on the config server primary. Thread-safe. */
+@NullMarked
+public final class GlobalIndexService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GlobalIndexService.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** A job's thread. Its result is the error that failed the build. */
+    private record Running(CompletableFuture<Optional<CommandException>> result, AtomicReference<String> lastError) {}
+
+    private final ConfigServices services;
+    private final GlobalIndexCatalog catalog;
+    private final Supplier<GlobalIndexWorker> workers;
+    private final Operation background;
+    private final Executor threads;
+    private final Map<Namespace, Running> running = new ConcurrentHashMap<>();
+
+    private @Nullable GlobalIndexWorker worker;
+
+    /** Creates the service. At step-down, {@code background} is killed and {@code threads} are interrupted. */
+    public GlobalIndexService(
+            ConfigServices services, Supplier<GlobalIndexWorker> workers, Operation background, Executor threads) {
+        this.services = services;
+        this.workers = workers;
+        this.background = background;
+        this.threads = threads;
+        catalog = new GlobalIndexCatalog(services.catalog());
+    }
+
+    public void start() {
+        var _ = CompletableFuture.runAsync(
+                () -> {
+                    while (true) {
+                        try {
+                            reconcile();
+                        } catch (CommandException e) {
+                            LOG.debug("Global indexes will be checked again: {}", e.getMessage());
+                        }
+                        background.sleep(INTERVAL); // Throws at step-down.
+                    }
+                },
+                threads);
+    }
+
+    /** Starts the missing jobs, and drops unused entries. */
+    private void reconcile() {
+        List<CollectionRow> collections = services.catalog().collections(Optional.empty());
+        for (CollectionRow collection : collections) {
+            for (StoredGlobalIndex index : collection.globalIndexes()) {
+                if (GlobalIndexJob.isNeeded(collection, index)) {
+                    var _ = job(collection.namespace(), index);
+                }
+            }
+        }
+        if (collections.stream().map(CollectionRow::namespace).anyMatch(GlobalIndex::holdsEntries)) {
+            new CollectionDdlCommands(services, background)
+                    .dropUnusedEntries(
+                            new BsonDocument(),
+                            background.task("drop", Deadline.in(services.clock(), INTERVAL.toMillis())));
+        }
+    }
+
+    /** Waits until an index is ready or gone. Returns the error that failed its build. The job outlives the caller's deadline. */
+    Optional<CommandException> awaitSettled(Namespace namespace, StoredGlobalIndex index, Operation operation) {
+        Optional<CommandException> failure = Optional.empty();
+        while (catalog.find(namespace, index)
+                .filter(current -> !current.isSettled())
+                .isPresent()) {
+            failure = operation.await(job(namespace, index).result);
+        }
+        return failure;
+    }
+
+    private Running job(Namespace namespace, StoredGlobalIndex index) {
+        Running job = running.compute(index.entries(), (_, known) -> {
+            AtomicReference<String> lastError = new AtomicReference<>("");
+            return known != null && !known.result.isDone()
+                    ? known
+                    : new Running(
+                            CompletableFuture.supplyAsync(() -> run(namespace, index, lastError), threads), lastError);
+        });
+        running.values().removeIf(each -> each.result.isDone());
+        return job;
+    }
+
+    private Optional<CommandException> run(
+            Namespace namespace, StoredGlobalIndex wanted, AtomicReference<String> lastError) {
+        Operation operation = background.task("createIndexes", background.deadline());
+        Optional<CommandException> failure = Optional.empty();
+        while (true) {
+            CollectionRow collection = services.catalog().collection(namespace).orElse(null);
+            StoredGlobalIndex index = catalog.find(namespace, wanted).orElse(null);
+            if (collection == null || index == null || !GlobalIndexJob.isNeeded(collection, index)) {
+                return failure;
+            }
+            try {
+                new GlobalIndexJob(services, worker(), collection, index, operation).step();
+                lastError.set("");
+            } catch (CommandException e) {
+                operation.checkAlive();
+                if (failsBuild(index, e)) {
+                    failure = Optional.of(e);
+                    catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE));
+                } else {
+                    String reason = String.valueOf(e.getMessage());
+                    if (!reason.equals(lastError.getAndSet(reason))) {
+                        LogEvent.log(
+                                LOG.atInfo(),
+                                20_000_961,
+                                "A step of global index {index} of {namespace} failed and will be retried: {reason}",
+                                index.name(),
+                                namespace,
+                                reason);
+                    }
+                    operation.sleep(RETRY_DELAY);
+                }
+            }
+        }
+    }
+
+    /** A converted index never gives up, because its local index would stay without being enforced across shards. */
+    private static boolean failsBuild(StoredGlobalIndex index, CommandException error) {
+        return !index.has(StoredGlobalIndex.DROP)
+                && switch (index.state()) {
+                    case PREPARING ->
+                        error.code().kind() == ErrorCode.Kind.USER
+                                && error.code() != ErrorCode.LOCK_TIMEOUT
+                                && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED;
+                    case BUILDING ->
+                        error.code() == ErrorCode.DUPLICATE_KEY
+                                || (error.code() == ErrorCode.TRANSACTION_TOO_LARGE
+                                        && index.has(StoredGlobalIndex.DROP_LOCAL));
+                    case READY, DROPPING, REMOVING -> false;
+                };
+    }
+
+    public Command<?> expireCommand() {
+        return CommandSpec.internal(ExpireRequest.NAME, CommandRequirements.Kind.WRITE, ExpireRequest::parse)
+                .handle((request, operation) ->
+                        new BsonDocument("n", new BsonInt64(worker().expire(request, operation))));
+    }
+
+    /** Describes the jobs for {@code $currentOp}. Progress is counted in record numbers, which include deleted documents. */
+    public List<BsonDocument> currentOperations() {
+        List<BsonDocument> operations = new ArrayList<>();
+        running.values().removeIf(each -> each.result.isDone());
+        for (CollectionRow collection : running.isEmpty()
+                ? List.<CollectionRow>of()
+                : services.catalog().collections(Optional.empty())) {
+            for (StoredGlobalIndex index : collection.globalIndexes()) {
+                Optional.ofNullable(running.get(index.entries()))
+                        .ifPresent(job -> operations.add(describe(collection, index, job)));
+            }
+        }
+        return operations;
+    }
+
+    private static BsonDocument describe(CollectionRow collection, StoredGlobalIndex index, Running job) {
+        BsonDocument operation = new BsonDocument("desc", new BsonString("GlobalIndexBuilder"))
+                .append("op", new BsonString("command"))
+                .append("ns", new BsonString(collection.namespace().toString()))
+                .append("index", new BsonString(index.name()))
+                .append(
+                        "phase",
+                        new BsonString(
+                                index.isSettled()
+                                        ? "refreshing"
+                                        : index.state().name().toLowerCase(Locale.ROOT)));
+        List<ScanPosition> scans =
+                index.document().getDocument(StoredGlobalIndex.PROGRESS, new BsonDocument()).values().stream()
+                        .map(each -> ScanPosition.parse(each.asDocument()))
+                        .filter(scan -> !scan.equals(ScanPosition.START))
+                        .toList();
+        if (!scans.isEmpty()) {
+            operation.append(
+                    "progress",
+                    new BsonDocument(
+                                    "done",
+                                    new BsonInt64(scans.stream()
+                                            .mapToLong(scan -> Math.min(scan.after(), scan.last()))
+                                            .sum()))
+                            .append(
+                                    "total",
+                                    new BsonInt64(scans.stream()
+                                            .mapToLong(ScanPosition::last)
+                                            .sum())));
+        }
+        Optional.ofNullable(job.lastError.get())
+                .filter(message -> !message.isEmpty())
+                .ifPresent(message -> operation.append("errmsg", new BsonString(message)));
+        return operation;
+    }
+
+    /** Created on first use, because most clusters have no global index. */
+    private synchronized GlobalIndexWorker worker() {
+        background.checkAlive();
+        if (worker == null) {
+            worker = workers.get();
+        }
+        return worker;
+    }
+
+    @Override
+    public void close() {
+        GlobalIndexWorker used;
+        synchronized (this) {
+            used = worker;
+        }
+        if (used != null) {
+            used.close();
+        }
+    }
+}
