@@ -10,6 +10,7 @@ import io.ostraka.bench.moves.MovesBench;
 import io.ostraka.bench.moves.ReshardBench;
 import io.ostraka.bench.network.NetworkBench;
 import io.ostraka.bench.processes.BackupBench;
+import io.ostraka.bench.processes.GlobalIndexBench;
 import io.ostraka.bench.processes.HedgingBench;
 import io.ostraka.bench.processes.HotShardBench;
 import io.ostraka.bench.processes.SamplingBench;
@@ -45,6 +46,7 @@ public final class Main {
                    ostraka bench shards [COUNT ...]    CPU time and messages of each role, from 1 to 50 shards
                    ostraka bench soak [MINUTES [DIR]]  checked load with kills, migrations and backups; plots resource use
                    ostraka bench hot-shard [DIR]       load on 5% of the keys: shares and bytes moved, beside the MongoDB in DIR
+                   ostraka bench global [DIR]          global indexes and colocated joins on 12 shards, beside the MongoDB in DIR
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
@@ -81,6 +83,8 @@ public final class Main {
             case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hot-shard" ->
                 HotShardBench.run(Arrays.stream(rest).findFirst().map(Path::of));
+            case "global" ->
+                GlobalIndexBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));

@@ -17,6 +17,7 @@ public enum DataFormat {
     ORDERED_RENAME(6),
     REVERSIBLE_RESHARDING(6),
     GLOBAL_INDEXES(6),
+    COLOCATION(6),
     /** A migration or resharding can send one transaction in several batches. */
     SPLIT_CATCH_UP(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */

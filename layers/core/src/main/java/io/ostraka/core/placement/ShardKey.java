@@ -10,12 +10,14 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonMaxKey;
@@ -486,5 +488,38 @@ public final class ShardKey {
             text = known;
         }
         return known;
+    }
+
+    /**
+     * Returns the keys of {@code other} whose first value occurs in a range of this key. The first fields must
+     * {@linkplain #placesAlike place values alike}.
+     */
+    public KeyRange firstValuesIn(KeyRange range, ShardKey other) {
+        byte[] rest = afterFirstValue(other.lowest);
+        byte[] max = Arrays.equals(range.max(), HIGHEST)
+                ? HIGHEST
+                : withRest(
+                        range.max(),
+                        Arrays.equals(afterFirstValue(range.max()), afterFirstValue(lowest)) ? rest : HIGHEST);
+        return new KeyRange(withRest(range.min(), rest), max);
+    }
+
+    /** Whether equal values of the first {@code count} fields of both keys are encoded alike. */
+    public boolean placesAlike(ShardKey other, int count) {
+        return count <= Math.min(size(), other.size())
+                && defaults().isEmpty()
+                && other.defaults().isEmpty()
+                && IntStream.range(0, count)
+                        .allMatch(i ->
+                                isHashed(i) == other.isHashed(i) && (!isHashed(i) || hashVersion == other.hashVersion));
+    }
+
+    private static byte[] afterFirstValue(byte[] key) {
+        return Arrays.copyOfRange(key, KeyString.valueEnd(key, 0, false), key.length);
+    }
+
+    private static byte[] withRest(byte[] key, byte[] rest) {
+        int end = KeyString.valueEnd(key, 0, false);
+        return ByteBuffer.allocate(end + rest.length).put(key, 0, end).put(rest).array();
     }
 }

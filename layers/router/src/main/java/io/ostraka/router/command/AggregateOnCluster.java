@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -371,7 +372,28 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             return new Half(
                     cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation, snapshot);
         }
-        Pipeline.Split split = routing.split(pipeline, sent.collation());
+        Function<Pipeline.Split, Half> onShards =
+                split -> openSplit(database, sent, snapshot, split, routing, target, collation, operation);
+        if (pipeline.readsOthers()) {
+            ColocatedJoins.checkPermit(routing.namespace(), sent.pipeline(), operation);
+            Optional<Half> joined =
+                    ColocatedJoins.onShardKey(services, routing, pipeline, sent.collation(), operation, onShards);
+            if (joined.isPresent()) {
+                return joined.get();
+            }
+        }
+        return onShards.apply(routing.split(pipeline, sent.collation()));
+    }
+
+    private Half openSplit(
+            String database,
+            Sent sent,
+            Optional<BsonTimestamp> snapshot,
+            Pipeline.Split split,
+            Routing routing,
+            Target target,
+            Collation collation,
+            Operation operation) {
         OpenOnShards.Opened opened =
                 opener.open(database, target.shards(), shard -> sent.half(split, routing, shard), false, operation);
         services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, target.shards());

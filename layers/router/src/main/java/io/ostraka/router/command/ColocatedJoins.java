@@ -6,15 +6,18 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.query.pipeline.KeyJoins;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Lets a database's primary shard run a pipeline with joins, if it holds every collection that the pipeline reads. */
+/** Lets shards run joins: a primary shard those of unsharded collections, and all shards those on a common shard key. */
 @NullMarked
 final class ColocatedJoins {
 
@@ -42,6 +45,42 @@ final class ColocatedJoins {
                                 services.cache().get(name, operation).table().isPresent())) {
             return Optional.empty();
         }
+        return unlessRefused(onShard);
+    }
+
+    /** Like {@link #attempt}, for the {@link KeyJoins} of a sharded collection. The caller has checked the permit. */
+    static <T> Optional<T> onShardKey(
+            ClusterServices services,
+            Routing routing,
+            Pipeline pipeline,
+            Optional<RawDocument> collation,
+            Operation operation,
+            Function<Pipeline.Split, T> onShards) {
+        if (operation.isInTransaction()
+                || !isPlain(routing)
+                || !routing.collation(collation).isSimple()
+                || !pipeline.metadata().isEmpty()) {
+            return Optional.empty();
+        }
+        RoutingTable local = routing.table().orElseThrow();
+        KeyJoins joins = KeyJoins.of(
+                pipeline,
+                local.key(),
+                join -> Optional.of(services.cache()
+                                .get(new Namespace(routing.namespace().database(), join.collection()), operation))
+                        .filter(ColocatedJoins::isPlain)
+                        .flatMap(Routing::table)
+                        .filter(foreign -> join.matches(local.key(), foreign.key())
+                                && services.cache().isAligned(local, foreign))
+                        .isPresent());
+        return joins.stages() == 0 ? Optional.empty() : unlessRefused(() -> onShards.apply(joins.split(pipeline)));
+    }
+
+    private static boolean isPlain(Routing routing) {
+        return routing.isSharded() && routing.timeSeries().isEmpty();
+    }
+
+    private static <T> Optional<T> unlessRefused(Supplier<T> onShard) {
         try {
             return Optional.of(onShard.get());
         } catch (CommandException e) {

@@ -151,6 +151,13 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             }
             return ColocatedJoins.attempt(
                             services, routing, request.pipeline(), operation, () -> explain.apply(Optional.empty()))
+                    .or(() -> ColocatedJoins.onShardKey(
+                            services,
+                            routing,
+                            pipeline,
+                            request.collation(),
+                            operation,
+                            split -> explain.apply(Optional.of(split))))
                     .orElseGet(() -> explain.apply(Optional.of(routing.split(pipeline, request.collation()))));
         });
     }

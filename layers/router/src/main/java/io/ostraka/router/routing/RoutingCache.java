@@ -11,8 +11,10 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PastPlacements;
+import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
@@ -45,6 +47,7 @@ public final class RoutingCache {
     private final ConfigServers config;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
     private final RefreshCounters counters;
+    private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
     private final PastPlacements<Routing> past = new PastPlacements<>(
             routing -> routing.table().map(RoutingTable::size).orElse(0));
 
@@ -226,5 +229,21 @@ public final class RoutingCache {
     /** Refreshes a collection's routing without counting a stale routing error. */
     public Routing latest(Namespace namespace, Operation operation) {
         return refresh(entry(namespace), namespace, Optional.of(get(namespace, operation)), operation);
+    }
+
+    /** Whether each shard owns all of {@code foreign} that has one of its own first key values in {@code local}. */
+    public boolean isAligned(RoutingTable local, RoutingTable foreign) {
+        if (aligned.size() > MAX_ENTRIES) {
+            aligned.clear();
+        }
+        return aligned.computeIfAbsent(List.of(local.highest(), foreign.highest()), _ -> {
+            for (Chunk chunk : local.chunks()) {
+                KeyRange range = local.key().firstValuesIn(chunk.range(), foreign.key());
+                if (!foreign.ownersIn(range.min(), range.max(), false).equals(Set.of(chunk.owner()))) {
+                    return false;
+                }
+            }
+            return true;
+        });
     }
 }

@@ -120,7 +120,13 @@ public final class Authorizer {
             case NONE, AUTHENTICATED -> {}
             case COLLECTION -> caller.require(DataRules.collection(fields), needs.action());
             case DATABASE -> caller.require(Resource.ofDatabase(fields.database()), needs.action());
-            case NAMED_COLLECTION -> caller.require(Resource.ofNamespace(fields.ownString()), needs.action());
+            case NAMED_COLLECTION -> {
+                caller.require(Resource.ofNamespace(fields.ownString()), needs.action());
+                // A member of a colocation group moves the others' chunks.
+                if (fields.body().get("colocateWith") instanceof BsonString other) {
+                    caller.require(Resource.ofNamespace(other.getValue()), needs.action());
+                }
+            }
             case NAMED_DATABASE -> caller.require(Resource.ofDatabase(fields.ownString()), needs.action());
             case CLUSTER -> caller.require(Resource.CLUSTER, needs.action());
         }

@@ -202,9 +202,10 @@ public final class CollectionChanges {
         CollectionRow now = stored(from);
         Reshardings.refuseUntilPlaced(catalog.store(), now);
         StoredGlobalIndex.checkSettled(now.document());
-        if (!now.globalIndexes().isEmpty() && !from.database().equals(to.database())) {
+        if ((!now.globalIndexes().isEmpty() || ColocationGroup.of(catalog, from).isPresent())
+                && !from.database().equals(to.database())) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "Cannot rename '%s' to another database, because it has global indexes", from);
+                    "Cannot rename '%s' to another database, because it is colocated or has global indexes", from);
         }
         if (target.isPresent()) {
             Reshardings.refuseUntilPlaced(catalog.store(), stored(to));
@@ -401,6 +402,7 @@ public final class CollectionChanges {
             CollectionRow now = stored(namespace);
             Reshardings.refuseDuring(catalog.store(), now);
             StoredGlobalIndex.checkSettled(now.document());
+            ColocationGroup.reject(catalog, namespace, "unshard");
             CollectionRow row = now.inForm(form, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));

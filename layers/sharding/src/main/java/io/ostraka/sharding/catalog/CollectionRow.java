@@ -108,7 +108,8 @@ public record CollectionRow(
 
     /** Whether its chunks may be merged by themselves. */
     public boolean mayMerge() {
-        return document.getBoolean(AUTO_MERGE, BsonBoolean.TRUE).getValue();
+        return document.getBoolean(AUTO_MERGE, BsonBoolean.TRUE).getValue()
+                && !document.containsKey(ColocationGroup.FIELD);
     }
 
     /** Whether that goes for empty ones too: only where somebody has said so. */
@@ -138,6 +139,7 @@ public record CollectionRow(
     public CollectionRow inForm(Form form, Generation newGeneration, long wallMillis) {
         BsonDocument row = refined(form.key, newGeneration, wallMillis).document;
         row.put("unique", BsonBoolean.valueOf(form.unique));
+        row.remove(ColocationGroup.FIELD);
         row.put("noBalance", BsonBoolean.FALSE);
         // The local indexes are enough on one shard.
         if (form.unsplittable || !form.converted.isEmpty()) {

@@ -125,6 +125,7 @@ public final class Reshardings {
                 throw RESHARD_COLLECTION_IN_PROGRESS.because("'%s' is already being resharded", plan.namespace());
             }
             ShapeChanges.refuseDuring(catalog.store(), plan.namespace());
+            ColocationGroup.reject(catalog, plan.namespace(), "reshard or unshard");
             BsonDocument stored = row.document().clone();
             stored.put(FIELDS, fieldsOf(plan));
             catalog.store()

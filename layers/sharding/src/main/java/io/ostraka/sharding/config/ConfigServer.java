@@ -32,6 +32,7 @@ import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.ChunkQueries;
+import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.GlobalIndexService;
@@ -331,7 +332,8 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
-        ShardCollectionCommand sharding = new ShardCollectionCommand(services, zones, globalIndexes);
+        ShardCollectionCommand sharding =
+                new ShardCollectionCommand(services, zones, globalIndexes, new Colocation(services, moves));
         all.add(sharding);
         ReshardCommands resharding = new ReshardCommands(services);
         all.add(new SetShardKeyCommand(services, sharding, resharding));

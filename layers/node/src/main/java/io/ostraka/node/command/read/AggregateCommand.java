@@ -215,7 +215,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         RunContext context = ForeignReads.in(operation, opened.view(), request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
-                ForeignReads.checkColocated(request, opened.view(), operation);
+                ForeignReads.checkColocated(request, pipeline, opened.view(), operation);
             }
             return new DocumentCursor(stream(request, pipeline, opened, context, operation), opened, puller);
         } catch (RuntimeException e) {

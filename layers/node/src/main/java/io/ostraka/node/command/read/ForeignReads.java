@@ -6,12 +6,15 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.pipeline.KeyJoins;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.plan.FindQuery;
@@ -43,9 +46,27 @@ public final class ForeignReads implements ForeignCollections {
                 new ForeignReads(view, database, context, operation.client().permit()));
     }
 
-    /** Refuses a router's pipeline unless this shard holds all documents of each foreign collection. */
-    static void checkColocated(AggregateRequest request, View view, Operation operation) {
+    /** Refuses a router's pipeline unless this shard holds all foreign documents that it can join. */
+    static void checkColocated(AggregateRequest request, Pipeline pipeline, View view, Operation operation) {
         if (operation.options().shardVersion().isEmpty()) {
+            return;
+        }
+        Optional<Ownership> source = pipeline.readsOthers()
+                ? view.catalog().find(request.namespace()).flatMap(CollectionEntry::ownership)
+                : Optional.empty();
+        if (source.isPresent()) {
+            KeyJoins joins = KeyJoins.of(
+                    pipeline,
+                    source.get().key(),
+                    join -> view.find(new Namespace(request.database(), join.collection()))
+                            .flatMap(CollectionEntry::ownership)
+                            .filter(foreign -> holdsMatches(source.get(), join, foreign))
+                            .isPresent());
+            if (joins.rest(pipeline).readsOthers()) {
+                throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
+                        "A collection is not colocated with %s on this shard, so the router must join it",
+                        request.namespace());
+            }
             return;
         }
         for (String name : Pipeline.collectionsNamed(request.pipeline())) {
@@ -57,6 +78,14 @@ public final class ForeignReads implements ForeignCollections {
                         "%s is not an unsharded collection on this shard, so the router must join it", foreign);
             }
         }
+    }
+
+    private static boolean holdsMatches(Ownership local, KeyJoins.Join join, Ownership foreign) {
+        return join.matches(local.key(), foreign.key())
+                && !foreign.isPrepared()
+                && foreign.committing().isEmpty()
+                && local.owned().asList().stream()
+                        .allMatch(range -> foreign.owned().covers(local.key().firstValuesIn(range, foreign.key())));
     }
 
     @Override

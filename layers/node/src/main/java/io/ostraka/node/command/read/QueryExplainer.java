@@ -130,7 +130,7 @@ public final class QueryExplainer {
                 new Namespace(request.database(), request.collection().orElse("cmd.aggregate"));
         try (SnapshotOpener.Opened opened =
                 AggregateCommand.open(reading, request, pipeline.readsOthers(), operation)) {
-            ForeignReads.checkColocated(request, opened.view(), operation);
+            ForeignReads.checkColocated(request, pipeline, opened.view(), operation);
             Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
             FindQuery query =
                     AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));

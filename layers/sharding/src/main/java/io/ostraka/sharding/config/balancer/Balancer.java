@@ -13,6 +13,7 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.ddl.MovePrimary;
@@ -153,6 +154,7 @@ public final class Balancer implements AutoCloseable {
     private boolean round() {
         long started = services.clock().nanos();
         moves.splitAtZones();
+        boolean followed = new Colocation(services, moves).follow();
         ClusterState state = moves.gather();
         ClusterLoad load = loads.load(state, Set.of());
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
@@ -161,7 +163,7 @@ public final class Balancer implements AutoCloseable {
         if (wanted.isEmpty()) {
             plan.hotSpots().forEach(decisions::found);
             loads.record(state, load, plan, List.of());
-            return moveDatabase() || defragments;
+            return followed || moveDatabase() || defragments;
         }
         List<Begun> begun = new ArrayList<>();
         String error = "";

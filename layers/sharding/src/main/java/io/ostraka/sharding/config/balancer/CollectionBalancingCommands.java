@@ -14,6 +14,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.Zone;
 import io.ostraka.sharding.catalog.ChunkMerges;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
@@ -117,6 +118,9 @@ public final class CollectionBalancingCommands {
             });
             request.autoMerger.ifPresent(on -> row.put("enableAutoMerge", BsonBoolean.valueOf(on)));
             request.byLoad.ifPresent(on -> row.put(ShardingSettings.BALANCE_BY_LOAD, BsonBoolean.valueOf(on)));
+            if (request.defragment.orElse(false)) {
+                ColocationGroup.reject(services.catalog(), request.namespace, "defragment");
+            }
             request.defragment.ifPresent(on -> defragment(row, on));
         });
         if (request.chunkSize.isPresent()) {

@@ -1,10 +1,13 @@
 package io.ostraka.sharding.config.balancer;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ChunkPart;
 import io.ostraka.sharding.balancer.ClusterLoad;
@@ -12,9 +15,11 @@ import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.balancer.LoadMoves;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,13 +61,14 @@ public final class LoadInputs {
             return ClusterLoad.NONE;
         }
         LoadCollector.Snapshot snapshot = collector.snapshot(state);
+        List<ClusterLoad.Sample> samples = ofLeaders(snapshot.samples());
         return new ClusterLoad(
-                snapshot.samples(),
+                samples,
                 balanced,
                 snapshot.unsampled(),
                 services.settings().autosplit(),
                 moves.history(nowMillis() - services.settings().loadCooling().toMillis(), merged),
-                (collection, part) -> measure(collection, part, snapshot.samples()));
+                (collection, part) -> measure(collection, part, samples));
     }
 
     void record(ClusterState state, ClusterLoad load, BalancerPolicy.Plan plan, List<BalancerPolicy.Move> committed) {
@@ -86,6 +92,12 @@ public final class LoadInputs {
         ChunkRow chunk = chunk(collection, range);
         BsonDocument bounds = new BsonDocument("min", chunk.min()).append("max", chunk.max());
         if (!chunk.range().equals(range)) {
+            if (Arrays.compareUnsigned(chunk.range().max(), range.max()) < 0) {
+                // A colocated value can span several stored chunks.
+                services.catalog().chunks(collection.table().namespace()).stream()
+                        .filter(each -> Arrays.equals(each.range().max(), range.max()))
+                        .forEach(last -> bounds.put("max", last.max()));
+            }
             Map.of("min", range.min(), "max", range.max())
                     .forEach((name, key) -> samples.stream()
                             .filter(sample -> Arrays.equals(sample.key(), key)
@@ -98,20 +110,61 @@ public final class LoadInputs {
 
     private OptionalLong measure(ClusterState.Collection collection, ChunkPart part, List<ClusterLoad.Sample> samples) {
         try {
-            var request = new ChunkSizesRequest(
-                    collection.table().namespace(), List.of(bounds(collection, part.range(), samples)));
-            return OptionalLong.of(services.shards()
-                    .call(
-                            chunk(collection, part.range()).shard(),
-                            request.toBson(),
-                            Deadline.in(services.clock(), SIZE_TIMEOUT_MILLIS))
-                    .getArray("bytes")
-                    .getFirst()
-                    .asInt64()
-                    .getValue());
+            Namespace namespace = collection.table().namespace();
+            BsonDocument bounds = bounds(collection, part.range(), samples);
+            List<ChunkSizesRequest> requests = ColocationGroup.of(services.catalog(), namespace)
+                    .map(group -> group.members().stream()
+                            .map(member -> new ChunkSizesRequest(
+                                    member.namespace(),
+                                    List.of(
+                                            member.equals(group.leader())
+                                                    ? bounds
+                                                    : new BsonDocument(
+                                                                    "min",
+                                                                    group.translate(
+                                                                            bounds.getDocument("min"), member.key()))
+                                                            .append(
+                                                                    "max",
+                                                                    group.translate(
+                                                                            bounds.getDocument("max"), member.key())))))
+                            .toList())
+                    .orElseGet(() -> List.of(new ChunkSizesRequest(namespace, List.of(bounds))));
+            ShardId owner = chunk(collection, part.range()).shard();
+            return OptionalLong.of(requests.stream()
+                    .mapToLong(request -> services.shards()
+                            .call(owner, request.toBson(), Deadline.in(services.clock(), SIZE_TIMEOUT_MILLIS))
+                            .getArray("bytes")
+                            .getFirst()
+                            .asInt64()
+                            .getValue())
+                    .sum());
         } catch (CommandException error) {
             // Drains and other collections must not wait for this range.
             return OptionalLong.empty();
         }
+    }
+
+    /** Counts the operations on a colocated collection for its leader, by whole prefix values. */
+    private List<ClusterLoad.Sample> ofLeaders(List<ClusterLoad.Sample> samples) {
+        Map<UUID, ColocationGroup> groups = new HashMap<>();
+        ColocationGroup.all(services.catalog().collections(Optional.empty()))
+                .forEach(group -> group.members().forEach(member -> groups.put(member.uuid(), group)));
+        return samples.stream()
+                .map(sample -> {
+                    ColocationGroup group = groups.get(sample.collection());
+                    if (group == null || sample.key().length == 0) {
+                        return sample;
+                    }
+                    ShardKey key = group.leader().key();
+                    BsonDocument bound = group.translate(sample.bound().toBson(), key);
+                    return new ClusterLoad.Sample(
+                            sample.shard(),
+                            group.leader().uuid(),
+                            key.encodeBound(bound),
+                            RawDocument.of(bound),
+                            sample.period(),
+                            sample.rate());
+                })
+                .toList();
     }
 }

@@ -21,6 +21,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
@@ -231,6 +232,8 @@ public final class ChunkCommands {
                         middle.toJson(), request.namespace);
             }
             services.splits().split(request.namespace, Optional.empty(), List.of(middle));
+            ColocationGroup.of(services.catalog(), request.namespace)
+                    .ifPresent(new Colocation(services, moves)::shareSplits);
             return new BsonDocument();
         }
         ChunkRow row = chunk(request.namespace, request.target, BAD_VALUE);
@@ -291,7 +294,8 @@ public final class ChunkCommands {
         ShardId to = row.shard().equals(request.to)
                 ? request.to
                 : services.catalog().taker(request.to).id();
-        moves.move(request.namespace, row.min(), row.max(), to, request.waitForDelete, operation);
+        new Colocation(services, moves)
+                .move(request.namespace, row.min(), row.max(), to, request.waitForDelete, operation);
         return new BsonDocument("millis", new BsonInt64((services.clock().nanos() - started) / 1_000_000));
     }
 
@@ -329,7 +333,7 @@ public final class ChunkCommands {
         ShardId to = row.shard().equals(request.to)
                 ? request.to
                 : services.catalog().taker(request.to).id();
-        moves.move(request.namespace, min, max, to, request.waitForDelete, operation);
+        new Colocation(services, moves).move(request.namespace, min, max, to, request.waitForDelete, operation);
         return new BsonDocument();
     }
 }

@@ -17,6 +17,7 @@ import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.ShapeChanges;
@@ -28,6 +29,7 @@ import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -160,7 +162,7 @@ public final class ChunkMigrations {
                         .collection(namespace)
                         .map(CollectionRow::mayBalance)
                         .orElse(false);
-        if (!wanted) {
+        if (!wanted || ColocationGroup.of(services.catalog(), namespace).isPresent()) {
             return false;
         }
         ClusterState state = gather();
@@ -205,7 +207,8 @@ public final class ChunkMigrations {
                     .forEach(name -> stuck.add(name.asString().getValue()));
         }
         List<ClusterState.Collection> collections = new ArrayList<>();
-        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+        List<CollectionRow> rows = services.catalog().collections(Optional.empty());
+        for (CollectionRow row : rows) {
             Optional<RoutingTable> table = services.catalog().table(row.namespace());
             if (table.isEmpty()) {
                 continue;
@@ -227,7 +230,7 @@ public final class ChunkMigrations {
                     jumbo,
                     zones.of(row)));
         }
-        return new ClusterState(states, collections);
+        return new ClusterState(states, new Colocation(services, this).combine(rows, collections));
     }
 
     /**
@@ -247,17 +250,33 @@ public final class ChunkMigrations {
     /** Begins a move the balancer decided; empty if the chunk is gone or a shard is busy. */
     public Optional<CompletableFuture<MigrationRunner.Outcome>> begin(BalancerPolicy.Move move) {
         Namespace namespace = move.collection().table().namespace();
+        KeyRange range = move.chunk().range();
+        // A colocated value can span several stored chunks.
+        Optional<BsonDocument> max = boundAt(move.collection().table(), range.max());
         Optional<ChunkRow> row = services.catalog()
-                .chunk(namespace, move.chunk().range().min())
-                .filter(chunk -> chunk.range().equals(move.chunk().range())
-                        && chunk.shard().equals(move.from()));
+                .chunk(namespace, range.min())
+                .filter(chunk -> chunk.shard().equals(move.from())
+                        && max.isPresent()
+                        && (chunk.range().equals(range)
+                                || (Arrays.equals(chunk.range().min(), range.min())
+                                        && ColocationGroup.of(services.catalog(), namespace)
+                                                .isPresent())));
         return row.flatMap(chunk -> services.plans()
                         .open(
                                 namespace,
                                 move.part().min().map(RawDocument::toBson).orElseGet(chunk::min),
-                                move.part().max().map(RawDocument::toBson).orElseGet(chunk::max),
+                                move.part().max().map(RawDocument::toBson).orElseGet(max::orElseThrow),
                                 move.to(),
                                 services.settings().waitsForDelete()))
                 .map(plan -> services.moves().run(plan));
+    }
+
+    private Optional<BsonDocument> boundAt(RoutingTable table, byte[] key) {
+        return Arrays.equals(key, table.key().highest())
+                ? Optional.of(table.key().highestBound())
+                : services.catalog()
+                        .chunk(table.namespace(), key)
+                        .filter(chunk -> Arrays.equals(chunk.range().min(), key))
+                        .map(ChunkRow::min);
     }
 }

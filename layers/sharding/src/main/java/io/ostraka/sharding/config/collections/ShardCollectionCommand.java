@@ -19,10 +19,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
@@ -68,14 +70,15 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             long numInitialChunks,
             Set<ShardingOption> options,
             Optional<BsonDocument> timeseries,
-            Optional<GlobalOption> conversion) {
+            Optional<GlobalOption> conversion,
+            Optional<ColocationOption> colocation) {
         Request(
                 Namespace namespace,
                 ShardKey key,
                 long numInitialChunks,
                 Set<ShardingOption> options,
                 Optional<BsonDocument> timeseries) {
-            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty());
+            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty(), Optional.empty());
         }
 
         boolean has(ShardingOption option) {
@@ -115,6 +118,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 throw INVALID_OPTIONS.because(
                         "unique cannot be combined with globalUniqueIndexes. Create a unique index on the shard key instead.");
             }
+            if (colocation.flatMap(ColocationOption::target).isPresent()
+                    && (numInitialChunks != 0 || options.contains(ShardingOption.PRESPLIT_HASHED_ZONES))) {
+                throw INVALID_OPTIONS.because(
+                        "colocateWith determines the initial chunks; omit numInitialChunks and presplitHashedZones");
+            }
             if (unique && key.hasHashed()) {
                 throw INVALID_OPTIONS.because(
                         "A hashed shard key cannot be unique. Omit 'unique' and create a unique index on the "
@@ -125,12 +133,15 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private final ConfigServices services;
     private final Zones zones;
+    private final Colocation colocation;
     private final GlobalIndexService globalIndexes;
 
-    public ShardCollectionCommand(ConfigServices services, Zones zones, GlobalIndexService globalIndexes) {
+    public ShardCollectionCommand(
+            ConfigServices services, Zones zones, GlobalIndexService globalIndexes, Colocation colocation) {
         super(ShardingSpecs.SHARD_COLLECTION.forwarded().withParser(ShardCollectionCommand::parseRequest));
         this.services = services;
         this.zones = zones;
+        this.colocation = colocation;
         this.globalIndexes = globalIndexes;
     }
 
@@ -168,12 +179,14 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 fields.wholeNumber("numInitialChunks", 0),
                 options,
                 fields.document("timeseries").map(RawDocument::toBson),
-                conversion);
+                conversion,
+                ColocationOption.parse(fields));
     }
 
     @Override
     public RawDocument run(Request request, Operation operation) {
         var _ = request.conversion.map(option -> option.eligibleShards(services.catalog()));
+        var _ = group(request);
         RawDocument reply = shard(request, operation);
         if (request.conversion.isPresent()) {
             for (StoredGlobalIndex index : services.catalog()
@@ -185,7 +198,27 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 });
             }
         }
+        request.colocation.ifPresent(option -> {
+            CollectionRow sharded = CollectionLookup.sharded(services, request.namespace, operation);
+            var _ = services.withShardsLocked(operation, () -> {
+                option.store(services, zones, sharded);
+                return true;
+            });
+            colocation.align(request.namespace, false, operation);
+        });
         return reply;
+    }
+
+    private Optional<ColocationGroup> group(Request request) {
+        return request.colocation.flatMap(option -> option.resolve(
+                services,
+                zones,
+                request.namespace,
+                services.catalog()
+                        .collection(request.namespace)
+                        .map(CollectionRow::key)
+                        .filter(request.key::equals)
+                        .orElseGet(() -> HashSelection.forCopy(services, request.key))));
     }
 
     private RawDocument shard(Request request, Operation operation) {
@@ -241,13 +274,20 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 shards.add(shard.id());
             }
         }
+        // An empty collection starts with its leader's chunks, apart from those on draining shards.
+        List<Distribution.Home> colocated = group(request).stream()
+                .flatMap(group -> group.placement(services.catalog(), request.namespace, request.key).stream())
+                .filter(range -> shards.contains(range.shard()))
+                .limit(InitialChunks.MAX_PER_SHARD)
+                .map(range -> new Distribution.Home(range.min(), range.max(), List.of(range.shard())))
+                .toList();
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 request.namespace,
                 HashSelection.inPlace(services, request.namespace, request.key, database.primary(), operation),
                 request.options,
                 shards,
-                chunks(request, shards.size()),
-                homes(request),
+                colocated.isEmpty() ? chunks(request, shards.size()) : 1,
+                colocated.isEmpty() ? homes(request) : colocated,
                 services.ids().objectId(),
                 services.store().tick(),
                 services.clock().wallMillis(),

@@ -21,6 +21,7 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
@@ -203,6 +204,8 @@ public final class ZoneCommands {
         }
         same.ifPresent(others::remove);
         checkZone(request.zone.get());
+        ColocationGroup.of(services.catalog(), request.namespace)
+                .ifPresent(group -> group.checkZoneRange(request.namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);
         BsonValue id = same.map(row -> row.get("_id"))
                 .orElseGet(() -> new BsonObjectId(services.ids().objectId()));

@@ -1,0 +1,115 @@
+package io.ostraka.sharding.catalog;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonMaxKey;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Collections of one database whose chunks follow those of the first, the leader. Bounds are rounded down to the shared prefix of
+ * the shard keys. Each member stores {@code colocation: {group, fields, joined}} in {@code config.collections}.
+ *
+ * @param fields the length of the shared prefix
+ * @param members in the order in which they joined
+ */
+@NullMarked
+public record ColocationGroup(int fields, List<CollectionRow> members) {
+    public static final String FIELD = "colocation";
+
+    /** A range of a member, and the shard on which it belongs. */
+    public record Placement(Namespace namespace, BsonDocument min, BsonDocument max, ShardId shard) {}
+
+    /** Returns the groups with at least two members. */
+    public static List<ColocationGroup> all(List<CollectionRow> collections) {
+        Map<BsonValue, List<CollectionRow>> byGroup = new LinkedHashMap<>();
+        collections.stream()
+                .filter(row -> row.document().containsKey(FIELD))
+                .sorted(Comparator.comparing(row -> membership(row).getTimestamp("joined")))
+                .forEach(row -> byGroup.computeIfAbsent(membership(row).getObjectId("group"), _ -> new ArrayList<>())
+                        .add(row));
+        return byGroup.values().stream()
+                .filter(members -> members.size() > 1)
+                .map(members -> new ColocationGroup(
+                        membership(members.getFirst()).getInt32("fields").getValue(), members))
+                .toList();
+    }
+
+    public static Optional<ColocationGroup> of(ClusterCatalog catalog, Namespace namespace) {
+        return catalog.collection(namespace)
+                .filter(row -> row.document().containsKey(FIELD))
+                .flatMap(_ -> all(catalog.collections(Optional.of(namespace.database()))).stream()
+                        .filter(group -> group.member(namespace).isPresent())
+                        .findFirst());
+    }
+
+    /** Throws IllegalOperation if the collection is in a group. {@code action} is a verb phrase. */
+    public static void reject(ClusterCatalog catalog, Namespace namespace, String action) {
+        if (of(catalog, namespace).isPresent()) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot %s '%s' while it is colocated. Repeat its shardCollection with colocateWith: false first.",
+                    action, namespace);
+        }
+    }
+
+    private static BsonDocument membership(CollectionRow row) {
+        return row.document().getDocument(FIELD);
+    }
+
+    public CollectionRow leader() {
+        return members.getFirst();
+    }
+
+    public Optional<CollectionRow> member(Namespace namespace) {
+        return members.stream().filter(row -> row.namespace().equals(namespace)).findFirst();
+    }
+
+    /** Rounds a bound of any member down to the shared prefix, and returns it as a bound of {@code key}. */
+    public BsonDocument translate(BsonDocument bound, ShardKey key) {
+        List<BsonValue> prefix = bound.values().stream().limit(fields).toList();
+        if (prefix.stream().allMatch(BsonMaxKey.class::isInstance)) {
+            return key.highestBound();
+        }
+        BsonDocument translated = key.lowestBound();
+        for (int i = 0; i < fields; i++) {
+            translated.put(key.fields().get(i), prefix.get(i));
+        }
+        return translated;
+    }
+
+    /** Returns the leader's chunks in terms of another key. A prefix value that spans several chunks goes with the last. */
+    public List<Placement> placement(ClusterCatalog catalog, Namespace namespace, ShardKey key) {
+        return catalog.chunks(leader().namespace()).stream()
+                .map(chunk -> new Placement(
+                        namespace, translate(chunk.min(), key), translate(chunk.max(), key), chunk.shard()))
+                .filter(range -> !Arrays.equals(key.encodeBound(range.min), key.encodeBound(range.max)))
+                .toList();
+    }
+
+    /** Throws unless a zone range is the leader's and divides no prefix value. */
+    public void checkZoneRange(Namespace namespace, BsonDocument min, BsonDocument max) {
+        ShardKey key = leader().key();
+        if (!leader().namespace().equals(namespace)) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "'%s' cannot have zone ranges of its own: it follows those of '%s'",
+                    namespace, leader().namespace());
+        }
+        for (BsonDocument bound : List.of(key.completeBound(min), key.completeBound(max))) {
+            if (!translate(bound, key).equals(bound)) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "Zone bound %s of '%s' would divide a colocated value. Use MinKey after the first %d field(s).",
+                        bound.toJson(), namespace, fields);
+            }
+        }
+    }
+}
