@@ -79,7 +79,8 @@ public record EntryChanges(GlobalIndex index, List<Change> changes) {
 
     private static List<RawDocument> elements(RawDocument holder, String field) {
         List<RawDocument> elements = new ArrayList<>();
-        RawCursor array = holder.find(field); if (array != null) {
+        RawCursor array = holder.find(field);
+        if (array != null) {
             for (RawCursor each = array.document().cursor(); each.next(); ) {
                 elements.add(each.document());
             }

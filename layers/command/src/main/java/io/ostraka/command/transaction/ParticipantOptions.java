@@ -63,7 +63,7 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
 
     /** Whether the router that sent a statement applies {@link EntryChanges}. */
     public static boolean maintainsGlobalIndexes(Operation operation) {
-        RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null; return field != null
-                && field.document().find(GlobalIndex.FIELD) != null;
+        RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
+        return field != null && field.document().find(GlobalIndex.FIELD) != null;
     }
 }

@@ -6,6 +6,7 @@ import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -53,5 +54,15 @@ public record GlobalIndex(String name, RawDocument spec, Namespace entries, bool
                     FIELD,
                     new BsonArray(indexes.stream().map(GlobalIndex::toBson).toList()));
         }
+    }
+
+    /** Returns the {@code global} option of an index. Drivers that discard unknown options can send it as {@code storageEngine.ostraka.global}. */
+    public static BsonValue optionOf(BsonDocument spec) {
+        return spec.get(
+                "global",
+                spec.get("storageEngine") instanceof BsonDocument engines
+                                && engines.get("ostraka") instanceof BsonDocument own
+                        ? own.get("global", BsonBoolean.FALSE)
+                        : BsonBoolean.FALSE);
     }
 }

@@ -40,7 +40,9 @@ public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBi
         }
 
         private static IdRange startingWith(ByteBuffer prefix) {
-            byte[] first = new byte[ID_BYTES]; prefix.get(0, first); byte[] last = first.clone();
+            byte[] first = new byte[ID_BYTES];
+            prefix.get(0, first);
+            byte[] last = first.clone();
             Arrays.fill(last, prefix.position(), ID_BYTES, (byte) 0xFF);
             return new IdRange(new BsonBinary(first), new BsonBinary(last));
         }

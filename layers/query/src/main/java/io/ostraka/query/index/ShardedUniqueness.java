@@ -27,7 +27,7 @@ public final class ShardedUniqueness {
         if (!index.isId() && !isEnforceable(index, key)) {
             throw code.because(
                     "cannot create unique index over %s with shard key pattern %s: a unique index must begin with the "
-                            + "shard key fields and have the simple collation, and the shard key must have no defaults. Otherwise add global: true",
+                            + "shard key fields and have the simple collation, and the shard key must have no defaults. Otherwise make it global, with the option storageEngine: {ostraka: {global: true}}",
                     index.keyPattern(), key);
         }
     }

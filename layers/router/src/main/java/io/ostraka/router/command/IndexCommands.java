@@ -106,7 +106,7 @@ final class IndexCommands {
 
     /** Whether a specification asks for a global index, or repeats a unique one that is already global. */
     private boolean isGlobal(RawDocument index, Namespace namespace, Operation operation) {
-        boolean requested = index.get("global") instanceof BsonValue option && Values.isTrue(option);
+        boolean requested = Values.isTrue(GlobalIndex.optionOf(index.toBson()));
         if (requested && operation.isInTransaction()) {
             throw ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot create a global index in a transaction");

@@ -49,7 +49,8 @@ public final class BroadcastMonitor {
                     filter,
                     () -> target.whyBroadcast().orElseThrow()
                             + Targeter.suggestGlobalIndex(routing, filter)
-                                    .map(key -> ", or run createIndex(" + key.toJson() + ", {global: true})")
+                                    .map(key -> ", or run createIndex(" + key.toJson()
+                                            + ", {storageEngine: {ostraka: {global: true}}})")
                                     .orElse(""),
                     operation);
         }

@@ -45,6 +45,7 @@ public record ClusterLoad(
      * @param period 0 for the oldest period
      * @param rate the operations per second that it stands for in its period
      */
+    @SuppressWarnings("ArrayRecordComponent")
     public record Sample(ShardId shard, UUID collection, byte[] key, RawDocument bound, int period, double rate) {}
 
     /** A range that left {@code origin} because of its load. {@code bytes} is 0 if it had already left. */

@@ -2,6 +2,7 @@ package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.value.Values;
 import java.util.List;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.NullMarked;
 public record GlobalOption(Optional<String> zone) {
     public static final String INDEX = "global";
     public static final String CONVERSION = "globalUniqueIndexes";
+
+    public static Optional<GlobalOption> ofIndex(BsonDocument spec) {
+        return parse(new BsonDocument(INDEX, GlobalIndex.optionOf(spec)), INDEX);
+    }
 
     public static Optional<GlobalOption> parse(BsonDocument holder, String field) {
         BsonValue value = holder.get(field, BsonBoolean.FALSE);

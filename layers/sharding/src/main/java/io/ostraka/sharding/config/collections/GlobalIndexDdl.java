@@ -103,9 +103,7 @@ final class GlobalIndexDdl {
         List<BsonDocument> specs =
                 command.getArray("indexes").stream().map(BsonValue::asDocument).toList();
         if (collection.globalIndexes().isEmpty()
-                && specs.stream()
-                        .allMatch(spec ->
-                                GlobalOption.parse(spec, GlobalOption.INDEX).isEmpty())) {
+                && specs.stream().allMatch(spec -> GlobalOption.ofIndex(spec).isEmpty())) {
             return locally.apply(command);
         }
         List<StoredGlobalIndex> added = new ArrayList<>();
@@ -154,7 +152,7 @@ final class GlobalIndexDdl {
         }
         List<StoredGlobalIndex> all = new ArrayList<>(current.globalIndexes());
         for (BsonDocument given : specs) {
-            Optional<GlobalOption> option = GlobalOption.parse(given, GlobalOption.INDEX);
+            Optional<GlobalOption> option = GlobalOption.ofIndex(given);
             BsonDocument spec = (definition(given).isId() ? existing.getFirst() : given).clone();
             spec.remove(GlobalOption.INDEX);
             BsonString name = spec.getString("name");
