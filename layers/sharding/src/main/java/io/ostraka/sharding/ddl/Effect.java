@@ -97,4 +97,8 @@ public sealed interface Effect {
 
     /** Withdraws the request for a revert that has failed. */
     record CancelRevert(String step, ReshardPlan plan, String why) implements Resharding {}
+
+    /** A call after a reversible commit. While it waits for a shard, the others can already drop the layout of {@code revert}. */
+    record CallWhileRetained(String step, ReshardPlan revert, Map<ShardId, BsonDocument> commands)
+            implements Resharding {}
 }

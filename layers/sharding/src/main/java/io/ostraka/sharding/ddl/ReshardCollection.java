@@ -443,12 +443,20 @@ public final class ReshardCollection implements Coordinator {
                         donorIds(),
                         InitialChunks.rows(plan.newUuid(), plan.newGeneration(), plan.key(), plan.parts()),
                         stored(State.RELEASE));
-            case RELEASE -> call(participants(), new RefreshPlacementRequest(plan.namespace(), false).toBson());
+            case RELEASE ->
+                afterCommit(call(participants(), new RefreshPlacementRequest(plan.namespace(), false).toBson()));
             case UNBLOCK -> abortable(unblock());
             case CANCEL -> new Effect.CancelRevert(step(), plan, errorMessage());
             case END -> new Effect.EndResharding(step(), plan, errorMessage());
-            case FORGET, ABORT -> call(shards, new ReshardForgetRequest(plan, state == State.FORGET).toBson());
+            case FORGET -> afterCommit(call(shards, new ReshardForgetRequest(plan, true).toBson()));
+            case ABORT -> call(shards, new ReshardForgetRequest(plan, false).toBson());
         };
+    }
+
+    private Effect afterCommit(Effect.Call call) {
+        return plan.reversal()
+                .<Effect>map(back -> new Effect.CallWhileRetained(step(), back.plan(), call.commands()))
+                .orElse(call);
     }
 
     private Effect abortable(Effect.Call call) {

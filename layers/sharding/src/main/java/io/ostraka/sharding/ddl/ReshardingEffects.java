@@ -8,11 +8,14 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShapeChanges;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -42,6 +45,8 @@ final class ReshardingEffects {
                         step, plan, commands, replies -> new Event.Watched(step, replies, catalog.asked(plan)));
             case Effect.AbortableCall(var step, var plan, var commands) ->
                 callUnlessAborted(step, plan, commands, replies -> new Event.Replied(step, replies));
+            case Effect.CallWhileRetained(var step, var revert, var commands) ->
+                new Event.Replied(step, callWhileRetained(revert, commands));
             case Effect.Retain retain -> new Event.Watched(retain.step(), Map.of(), retain(retain));
             case Effect.FindDifferences search -> throw new DifferenceSearch(steps, search).run();
             case Effect.CommitResharding(var step, var plan, var donors, var chunks, var then) ->
@@ -69,6 +74,22 @@ final class ReshardingEffects {
             }
             return new Event.Watched(step, Map.of(), Reshardings.Ask.ABORT);
         }
+    }
+
+    private Map<ShardId, BsonDocument> callWhileRetained(ReshardPlan revert, Map<ShardId, BsonDocument> commands) {
+        AtomicBoolean released = new AtomicBoolean();
+        return steps.call(commands, () -> {
+            if (mustAbort(revert) && catalog.isOpen(revert) && released.compareAndSet(false, true)) {
+                // No revert may follow. The successor repeats the cleanup on all shards.
+                var _ = steps.commit(
+                        "expire",
+                        () -> catalog.ask(revert.namespace(), Set.of(revert.purpose()), Reshardings.Ask.ABORT));
+                for (ShardId shard : commands.keySet()) {
+                    var _ = steps.callOnce(shard, new ReshardForgetRequest(revert, false).toBson());
+                }
+            }
+            return true;
+        });
     }
 
     /** A layout does not expire while a revert is requested. */

@@ -47,10 +47,7 @@ import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The reshardings this shard gives documents to: fixes T0, serves what {@link ReshardFeed} reads, blocks writers and lets
- * them go. It has no job of its own; each step is one the config servers ask for, and may be asked for twice.
- */
+/** A shard's role as a resharding donor: fixes T0 and runs the critical section. The coordinator requests each step, idempotently. */
 final class ReshardDonor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
 
@@ -62,7 +59,7 @@ final class ReshardDonor implements AutoCloseable {
         this.parts = parts;
     }
 
-    /** Lets writers go that another leader has blocked: whoever asked it for that asks again. */
+    /** Ends the critical sections of an earlier primary. Their coordinators retry. */
     void start() {
         for (BsonDocument row : rows()) {
             if (ReshardDonorState.of(row) == ReshardDonorState.BLOCKED) {
@@ -99,7 +96,7 @@ final class ReshardDonor implements AutoCloseable {
         return StoredRows.get(view, ReshardRows.DONORS, new BsonBinary(id));
     }
 
-    /** What is served. @throws CommandException of another kind than USER if this shard gives nothing to the resharding */
+    /** Returns an operation's state, or throws a transient error if this shard is not its donor. */
     DonorOperation donated(UUID id) {
         return known.computeIfAbsent(id, _ -> {
             try (View view = parts.views().open()) {
@@ -251,7 +248,7 @@ final class ReshardDonor implements AutoCloseable {
         return next;
     }
 
-    /** Stores a new state together with what it means for the collection. @return false if that was so already */
+    /** Stores a state transition together with the collection's ownership. Returns false if nothing changed. */
     private boolean change(
             DonorOperation donated,
             Operation operation,
@@ -278,7 +275,7 @@ final class ReshardDonor implements AutoCloseable {
                 });
     }
 
-    /** Readers wait as well from now on, and only the config servers let anybody go. */
+    /** Blocks reads too. From now on only the coordinator can end the critical section. */
     void decide(UUID id, int attempt, Operation operation) {
         boolean unused = change(
                 donated(id),
@@ -294,7 +291,7 @@ final class ReshardDonor implements AutoCloseable {
                 owned -> owned.commit(all(owned.key())));
     }
 
-    /** Writers and readers go on, and no late news of this attempt is obeyed any more. */
+    /** Ends the critical section, and rejects later requests of this attempt. */
     void unblock(UUID id, int attempt, Operation operation) {
         DonorOperation donated = donated(id);
         boolean unused =
@@ -331,12 +328,12 @@ final class ReshardDonor implements AutoCloseable {
                         donated.plan().namespace());
             }
         } catch (CommandException e) {
-            // It has ended, or the next leader lets them go.
+            // The operation has ended, or the next primary will unblock.
             LOG.debug("not unblocked: {}", e.getMessage());
         }
     }
 
-    /** Nothing is left of it here; writers go on. */
+    /** Deletes the operation's state and unblocks writes. */
     void forget(ReshardPlan plan, Operation operation) {
         Optional<BsonDocument> stored;
         try (View view = parts.views().open()) {

@@ -34,17 +34,17 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/** The reshardings this shard takes documents for. */
+/** A shard's role as a resharding recipient. */
 final class ReshardRecipient implements AutoCloseable {
-    /** How long a request waits for the streams to catch up before it says that they have not. */
+    /** How long a poll waits for the streams to catch up. */
     private static final long POLL_MILLIS = 1_000;
-    /** How long one waits for another that begins the same. */
+    /** The timeout for {@link #beginning}. */
     private static final long BEGINNING_NANOS = 30_000_000_000L;
 
     private final MoverParts parts;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
-    /** Held while one begins or ends. */
+    /** Serializes the start and the cleanup of operations. */
     private final ReentrantLock beginning = new ReentrantLock();
 
     ReshardRecipient(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
@@ -75,7 +75,7 @@ final class ReshardRecipient implements AutoCloseable {
         }
     }
 
-    /** How far one is; nothing if it does not run here. */
+    /** Returns an operation's progress; empty if it is not running here. */
     BsonDocument progress(UUID plan) {
         return Optional.ofNullable(copies.get(plan))
                 .map(RecipientOperation::progress)
@@ -151,13 +151,7 @@ final class ReshardRecipient implements AutoCloseable {
         });
     }
 
-    /**
-     * Waits until everything is here.
-     *
-     * @param at by donor the cluster time of its last row
-     * @return {@code {documents, bytes, hashes}}
-     * @throws io.ostraka.core.error.CommandException 342 if it takes longer
-     */
+    /** Waits for each donor's last write, and returns the copy's checksum. Throws ReshardingCriticalSectionTimeout. */
     BsonDocument drain(UUID id, Map<ShardId, Long> at, long millis, Operation operation) {
         RecipientOperation copy = copies.get(id);
         if (copy == null) {
@@ -168,11 +162,7 @@ final class ReshardRecipient implements AutoCloseable {
         return totals(copy.request().plan()).all().putInto(new BsonDocument());
     }
 
-    /**
-     * Ends the job, and leaves nothing of it.
-     *
-     * @param committed whether what it gathered is the collection by now, or soon
-     */
+    /** Stops the streams and deletes their state, and the copy too unless it is {@code committed}. */
     void forget(ReshardPlan plan, boolean committed, Operation operation) {
         operation.awaitLock(beginning, BEGINNING_NANOS);
         try {

@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
@@ -25,6 +26,7 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import io.ostraka.sharding.protocol.TrialRequests.DescribeRequest;
 import io.ostraka.sharding.protocol.TrialRequests.TrialBatchRequest;
 import io.ostraka.sharding.protocol.TrialRequests.TrialRequest;
@@ -42,6 +44,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +58,7 @@ public final class Resharder implements AutoCloseable {
     private final MoverParts parts;
     private final ReshardDonor donor;
     private final KeySample sample;
+    private final ReentrantLock lifecycle = new ReentrantLock();
     private final Map<UUID, CopyVerifier> verifiers = new ConcurrentHashMap<>();
     private final ReshardRecipient recipient;
 
@@ -76,11 +81,10 @@ public final class Resharder implements AutoCloseable {
 
     public List<Command<?>> commands() {
         return List.of(
-                step(ReshardDonateRequest.NAME, ReshardDonateRequest::parse, (request, operation) -> {
-                    // After a failed revert, the next one must verify again.
-                    closeVerifier(request.plan());
-                    return reply(donor.donate(request.plan(), recipient.self(), operation));
-                }),
+                step(
+                        ReshardDonateRequest.NAME,
+                        ReshardDonateRequest::parse,
+                        (request, operation) -> exclusively(operation, () -> donate(request.plan(), operation))),
                 step(
                         VerifyRequest.NAME,
                         VerifyRequest::parse,
@@ -137,7 +141,10 @@ public final class Resharder implements AutoCloseable {
                     donor.unblock(request.plan(), request.attempt(), operation);
                     return new BsonDocument();
                 }),
-                step(ReshardForgetRequest.NAME, ReshardForgetRequest::parse, this::forget),
+                step(
+                        ReshardForgetRequest.NAME,
+                        ReshardForgetRequest::parse,
+                        (request, operation) -> exclusively(operation, () -> forget(request, operation))),
                 step(
                         ReshardProgressRequest.NAME,
                         ReshardProgressRequest::parse,
@@ -180,6 +187,26 @@ public final class Resharder implements AutoCloseable {
         List<BsonDocument> rows = new ArrayList<>(donor.shown());
         rows.addAll(recipient.shown());
         return rows;
+    }
+
+    /** A request that arrives after the abort must not pin the oplog again. */
+    private BsonDocument donate(ReshardPlan plan, Operation operation) {
+        if (!ReshardingIsOpenReply.parse(parts.config(new ReshardingIsOpenRequest(plan).toBson()))
+                .open()) {
+            throw ErrorCode.RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
+        }
+        closeVerifier(plan); // After a failed revert, the next one must verify again.
+        return reply(donor.donate(plan, recipient.self(), operation));
+    }
+
+    private BsonDocument exclusively(Operation operation, Supplier<BsonDocument> step) {
+        operation.awaitLock(
+                lifecycle, TimeUnit.MILLISECONDS.toNanos(parts.limits().callMillis()));
+        try {
+            return step.get();
+        } finally {
+            lifecycle.unlock();
+        }
     }
 
     private static BsonDocument reply(Optional<DonateReply> donor) {

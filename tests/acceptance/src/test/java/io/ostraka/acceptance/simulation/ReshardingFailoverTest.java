@@ -121,6 +121,29 @@ class ReshardingFailoverTest {
         });
     }
 
+    @Test
+    void aLayoutExpiresWhileAShardHasNotLearnedOfTheCommit() {
+        simulate(() -> {
+            Documents documents = create();
+            CompletableFuture<Boolean> committed = whenSent(RefreshPlacementRequest.NAME);
+            World.together(List.of(
+                    () -> run(RESHARD.replace("600", "5")),
+                    () -> {
+                        committed.join();
+                        world.stepDown(0, Duration.ofSeconds(50));
+                    },
+                    () -> {
+                        committed.join();
+                        scheduler.pause(Duration.ofSeconds(2).toNanos());
+                        assertThat(donorStates()).hasSize(1);
+                        scheduler.pause(Duration.ofSeconds(40).toNanos());
+                        assertThat(donorStates()).isEmpty();
+                    }));
+            assertNothingIsLeft();
+            documents.check(client);
+        });
+    }
+
     private List<BsonDocument> donorStates() {
         try (View view = world.shard(2).view()) {
             return StoredRows.all(view, ReshardRows.DONORS);
@@ -162,12 +185,7 @@ class ReshardingFailoverTest {
             run(command);
             return;
         }
-        CompletableFuture<Boolean> reached = new CompletableFuture<>();
-        network.observe(frame -> {
-            if (new String(frame, StandardCharsets.ISO_8859_1).contains(fault.step())) {
-                reached.complete(true);
-            }
-        });
+        CompletableFuture<Boolean> reached = whenSent(fault.step());
         World.together(List.of(
                 () -> {
                     try {
@@ -186,6 +204,16 @@ class ReshardingFailoverTest {
                         default -> world.stepDown(fault.role(), election);
                     }
                 }));
+    }
+
+    private CompletableFuture<Boolean> whenSent(String command) {
+        CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        network.observe(frame -> {
+            if (new String(frame, StandardCharsets.ISO_8859_1).contains(command)) {
+                sent.complete(true);
+            }
+        });
+        return sent;
     }
 
     private void assertNothingIsLeft() {
