@@ -57,7 +57,7 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
             return started.isPresent() ? finish(started.get()) : run(shard());
         } catch (CommandException failed) {
             if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
-                shards.forget(request.shard());
+                shards.markUnreachable(request.shard());
             }
             return new ShardAnswer.Failed(request.shard(), failed);
         }

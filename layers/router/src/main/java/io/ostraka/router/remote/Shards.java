@@ -3,6 +3,7 @@ package io.ostraka.router.remote;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
@@ -10,7 +11,9 @@ import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -23,6 +26,9 @@ public final class Shards {
     /** How long an operation waits while another one asks the config servers. */
     private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
 
+    private static final long ADDRESS_CHECK_TIMEOUT_MILLIS = 1_000;
+
+    private final Set<ShardId> unreachable = ConcurrentHashMap.newKeySet();
     private final ClusterClient client;
     private final ConfigServers config;
     private final ReentrantLock refreshing = new ReentrantLock();
@@ -36,16 +42,23 @@ public final class Shards {
 
     /** @throws io.ostraka.core.error.CommandException 70 ShardNotFound */
     public ReplicaSetClient get(ShardId shard, Operation operation) {
+        if (unreachable.contains(shard)) {
+            checkAddress(shard, operation);
+        }
         ReplicaSetClient found =
-                ifCached(shard).orElseGet(() -> refresh(operation).get(shard));
+                lastKnown(shard).orElseGet(() -> refresh(operation).get(shard));
         if (found == null) {
             throw SHARD_NOT_FOUND.because("Shard %s not found", shard);
         }
         return found;
     }
 
-    /** Returns a shard's client without contacting the config servers. */
+    /** Returns a shard's client without contacting the config servers, unless its address needs a check. */
     public Optional<ReplicaSetClient> ifCached(ShardId shard) {
+        return unreachable.contains(shard) ? Optional.empty() : lastKnown(shard);
+    }
+
+    private Optional<ReplicaSetClient> lastKnown(ShardId shard) {
         return shard.equals(ShardId.CONFIG) || shard.equals(CATALOG)
                 ? Optional.of(config.set())
                 : Optional.ofNullable(known.get(shard));
@@ -89,15 +102,22 @@ public final class Shards {
         }
     }
 
-    /** Forgets one that cannot be reached: its members may have moved. It is asked for when it is named again. */
-    public void forget(ShardId shard) {
-        refreshing.lock();
+    /** Makes the next request for a shard check whether its members have moved. */
+    public void markUnreachable(ShardId shard) {
+        if (known.containsKey(shard)) {
+            unreachable.add(shard);
+        }
+    }
+
+    private void checkAddress(ShardId shard, Operation operation) {
         try {
-            Map<ShardId, ReplicaSetClient> rest = new TreeMap<>(known);
-            rest.remove(shard);
-            known = java.util.Collections.unmodifiableMap(rest);
+            refresh(Operation.ofProcess(
+                    "listShards", "admin", operation.deadline().atMost(ADDRESS_CHECK_TIMEOUT_MILLIS)));
+        } catch (CommandException configUnavailable) {
+            // The last known address stays in use, so that the shard does not depend on the config servers.
+            operation.checkAlive();
         } finally {
-            refreshing.unlock();
+            unreachable.remove(shard);
         }
     }
 
