@@ -32,6 +32,9 @@ public final class ReplicaSetClient {
     private static final long DISCOVERY_TIMEOUT_MILLIS = 2_000;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
+    /** Limits how often interruptions restart the wait for a primary, because a command itself can cause them. */
+    private static final int MAX_INTERRUPTIONS = 5;
+
     private final ClusterClient client;
     private final String connectionString;
     private final AtomicInteger rotation = new AtomicInteger();
@@ -140,8 +143,10 @@ public final class ReplicaSetClient {
             Operation operation) {
         Clock clock = operation.deadline().clock();
         long searchStart = clock.nanos();
+        int interruptions = 0;
         for (StartedCommand started = firstAttempt; ; started = null) {
             List<CommandException> errors = new ArrayList<>();
+            CommandException foreign = null;
             for (String member : started == null ? primaryFirst() : startingWith(started.address())) {
                 long sent = clock.nanos();
                 try {
@@ -151,21 +156,28 @@ public final class ReplicaSetClient {
                     primary = member;
                     return reply;
                 } catch (CommandException error) {
+                    if (isFromForeignServer(member, error, operation)) {
+                        foreign = error;
+                        errors.addFirst(error);
+                        continue;
+                    }
                     boolean ranLong = clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos();
                     // Resending after the primary's own timeout would make that wait endless.
                     if (!policy.allowsRetry(error) || (ranLong && error.code() == ErrorCode.EXCEEDED_TIME_LIMIT)) {
-                        // A server with another role at a member's address does not know the command.
-                        if (RetryPolicy.mayHideFailover(error) || error.code() == ErrorCode.COMMAND_NOT_FOUND) {
+                        if (RetryPolicy.mayHideFailover(error)) {
                             discoverInBackground(clock);
                         }
                         throw policy.report(error, name);
                     }
                     errors.add(error);
-                    if (ranLong) {
+                    if (ranLong || (RetryPolicy.wasInterrupted(error) && interruptions++ < MAX_INTERRUPTIONS)) {
                         // The member ran the command as primary, so the election starts only now.
                         searchStart = clock.nanos();
                     }
                 }
+            }
+            if (foreign != null && errors.stream().noneMatch(RetryPolicy::isNotPrimary)) {
+                throw foreign;
             }
             if (clock.nanos() - searchStart >= policy.timeout(errors).toNanos()) {
                 throw timeoutError(policy, errors);
@@ -174,6 +186,19 @@ public final class ReplicaSetClient {
             discover(operation);
             operation.sleep(RETRY_INTERVAL);
         }
+    }
+
+    /** Whether a server with another key or role has taken a member's address. It has not run the command. */
+    private boolean isFromForeignServer(String member, CommandException error, Operation operation) {
+        if (hosts.size() == 1
+                || (error.code() != ErrorCode.AUTHENTICATION_FAILED && error.code() != ErrorCode.COMMAND_NOT_FOUND)) {
+            return false;
+        }
+        BsonDocument hello = ReplicaSetTopology.hello(client, member, DISCOVERY_TIMEOUT_MILLIS, operation);
+        // A connection string can lack the name, and --configdb can have any name.
+        return !new BsonString(name).equals(hello.get("setName"))
+                && !hello.containsKey("configsvr")
+                && membersIn(hello).stream().noneMatch(host -> !host.equals(member) && hosts.contains(host));
     }
 
     /** A hedged read refreshes the topology in the background, because a probe waits for the slowest member. */

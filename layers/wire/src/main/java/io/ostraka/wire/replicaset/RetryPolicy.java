@@ -50,6 +50,12 @@ public enum RetryPolicy {
         };
     }
 
+    /** Whether a member stepped down or lost its connection while it ran a command. */
+    static boolean wasInterrupted(CommandException error) {
+        return INTERRUPTED.contains(error.code())
+                || (error.code() == ErrorCode.HOST_UNREACHABLE && !ClusterClient.wasNotSent(error));
+    }
+
     /** Returns how long to keep trying, given the latest error from each member. */
     Duration timeout(List<CommandException> errors) {
         if (this == INTERNAL) {

@@ -21,6 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SilentPrimaryTest {
     @Test
+    void timeBeforeAnInterruptionDoesNotCountAsTimeWithoutAPrimary(@TempDir Path directory) throws IOException {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("shard0", 1);
+            try (Server router = new Server("mongodb://" + cluster.router(), "d");
+                    Server primary =
+                            new Server("mongodb://" + cluster.members("shard0").getFirst(), "admin")) {
+                router.run("{insert: 'c', documents: [{_id: 1}]}");
+                assertThat(
+                                primary.run(
+                                        "{configureFailPoint: 'failCommand', mode: {times: 2}, data: {failCommands: ['distinct'], failInternalCommands: true, blockConnection: true, blockTimeMS: 8000, errorCode: 11602}}"))
+                        .doesNotContainKey("errmsg");
+                assertThat(router.run("{distinct: 'c', key: '_id'}")).containsKey("values");
+            }
+        }
+    }
+
+    @Test
     void readsWithShortDeadlinesReachTheOtherMembers(@TempDir Path directory) throws IOException {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
             cluster.shard("shard0", 3);

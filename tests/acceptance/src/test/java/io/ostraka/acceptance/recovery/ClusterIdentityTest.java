@@ -18,8 +18,11 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.StartParameters;
+import io.ostraka.wire.auth.ClusterKey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -378,6 +381,43 @@ class ClusterIdentityTest {
                 return false;
             }
         });
+    }
+
+    @Test
+    @Tag("long")
+    void aRouterKeepsTheAddressOfAnUnreachableShardWhileTheConfigServersAreDown() {
+        start(1, 1);
+        config.getFirst().close();
+        Admin member = shard.getFirst().admin();
+        member.run(
+                "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['insert'], failInternalCommands: true, errorCode: 6}}");
+        try (MongoClient once = MongoClients.create("mongodb://" + router.address() + "/?retryWrites=false")) {
+            assertThatThrownBy(() -> data(once).insertOne(new Document())).isInstanceOf(MongoException.class);
+        }
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+    }
+
+    @Test
+    @Tag("long")
+    void requestsSkipAServerWithAnotherKeyAtAMembersAddress() {
+        start(3, 1);
+        Node first = config.getFirst();
+        Document settings = first.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+        settings.getList("members", Document.class).get(1).put("priority", 1);
+        first.admin().run(new Document("replSetReconfig", settings.append("version", 10)));
+        first.close();
+        try (RouterProcess _ = RouterProcess.start(
+                InProcess.settings(
+                        first.process().port(),
+                        Optional.empty(),
+                        StartParameters.DEFAULT,
+                        Clock.SYSTEM,
+                        ClusterKey.of("another cluster")),
+                "config/" + config.get(1).address())) {
+            var collection = client.getDatabase("e").getCollection("c");
+            collection.insertOne(new Document());
+            assertThat(collection.countDocuments()).isOne();
+        }
     }
 
     private void insertInTransaction(String... databases) {

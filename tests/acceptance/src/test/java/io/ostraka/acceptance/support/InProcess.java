@@ -9,6 +9,7 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.transport.Network;
@@ -76,10 +77,15 @@ public final class InProcess {
 
     public static ProcessSettings settings(
             int port, Optional<Network> network, StartParameters parameters, Clock clock) {
+        return settings(port, network, parameters, clock, ProcessSettings.OPEN_KEY);
+    }
+
+    public static ProcessSettings settings(
+            int port, Optional<Network> network, StartParameters parameters, Clock clock, ClusterKey key) {
         return new ProcessSettings(
                 List.of("127.0.0.1"),
                 port,
-                ProcessSettings.OPEN_KEY,
+                key,
                 network,
                 ProcessSettings.Limits.ofConnections(1000),
                 SlowSettings.DEFAULT,
