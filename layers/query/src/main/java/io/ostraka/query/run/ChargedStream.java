@@ -78,7 +78,8 @@ public final class ChargedStream implements DocumentStream {
         return stages.stream().anyMatch(ChargedStream::namesRandomOperator);
     }
 
-    private static boolean namesRandomOperator(RawDocument document) {
+    /** Whether a stage or filter can give another result each time it is evaluated. */
+    public static boolean namesRandomOperator(RawDocument document) {
         for (RawCursor field = document.cursor(); field.next(); ) {
             if (RANDOM.contains(field.name())
                     || ((field.isDocument() || field.isArray()) && namesRandomOperator(field.document()))) {

@@ -22,6 +22,7 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.ChargedStream;
+import io.ostraka.query.run.DocumentFragments;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.OperatorMemory;
@@ -397,6 +398,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         OpenOnShards.Opened opened =
                 opener.open(database, target.shards(), shard -> sent.half(split, routing, shard), false, operation);
         services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, target.shards());
+        if (split.shards().readsOthers()) {
+            opened.cursors()
+                    .forEach(cursor -> cursor.reassembleWith(new DocumentFragments(services.context(operation))));
+        }
         MergedCursor merged = new MergedCursor(
                 opened.cursors(),
                 new MergedCursor.Shape(

@@ -199,6 +199,7 @@ public final class MergedCursor implements OpenCursor {
     /** Ends the shards' cursors, without making the client wait for it. */
     @Override
     public void close() {
+        cursors.forEach(ShardCursor::releaseFragments);
         close(cursors, threads, clock);
     }
 

@@ -9,6 +9,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
+import io.ostraka.query.run.DocumentFragments;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
 
 /** A cursor open on one shard, with the documents fetched and not yet taken. One thread at a time. */
 public final class ShardCursor {
@@ -33,6 +35,8 @@ public final class ShardCursor {
     private final String collection;
     private RawDocument opening;
     private final Deque<RawDocument> fetched = new ArrayDeque<>();
+    private Optional<DocumentFragments> fragments = Optional.empty();
+    private @Nullable RawDocument assembled;
     private long id;
     private volatile long bufferedBytes;
     private Optional<RawDocument> resumeToken = Optional.empty();
@@ -48,6 +52,15 @@ public final class ShardCursor {
         database = namespace.substring(0, dot);
         collection = namespace.substring(dot + 1);
         take(cursor, "firstBatch");
+    }
+
+    /** Declares that the shard runs a join and may send fragments. Call it before the first document is read. */
+    public void reassembleWith(DocumentFragments assembler) {
+        fragments = Optional.of(assembler);
+    }
+
+    void releaseFragments() {
+        fragments.ifPresent(DocumentFragments::close);
     }
 
     public ShardId shard() {
@@ -79,11 +92,19 @@ public final class ShardCursor {
 
     /** The next document, left where it is; null where none is fetched. */
     public RawDocument peek() {
-        return fetched.peek();
+        if (fragments.isEmpty()) {
+            return fetched.peek();
+        }
+        while (assembled == null && !fetched.isEmpty()) {
+            assembled = fragments.get().add(fetched.remove());
+        }
+        return assembled;
     }
 
     public RawDocument poll() {
-        return fetched.poll();
+        RawDocument next = fragments.isEmpty() ? fetched.poll() : peek();
+        assembled = null;
+        return next;
     }
 
     /** Of a change stream: the place after all that has been fetched. */
@@ -93,11 +114,11 @@ public final class ShardCursor {
 
     /** Whether there is nothing fetched and something to fetch. */
     boolean mustFetch() {
-        return fetched.isEmpty() && id != 0;
+        return peek() == null && id != 0;
     }
 
     public boolean isOver() {
-        return fetched.isEmpty() && id == 0;
+        return id == 0 && peek() == null;
     }
 
     /** Fetches the next batch. */

@@ -2,6 +2,7 @@ package io.ostraka.router.write;
 
 import io.ostraka.command.request.write.Within;
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -10,6 +11,7 @@ import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.WriteScope;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -52,6 +55,7 @@ final class IndexedMultiWrite {
     private final Consumer<BsonDocument> results;
     private final RoutingTable listedBy;
     private Routing routing;
+    private boolean matched;
 
     /**
      * Prepares the write.
@@ -113,7 +117,7 @@ final class IndexedMultiWrite {
         return path.split("\\.", 2)[0];
     }
 
-    /** Returns whether any document was listed. StaleConfig means that nothing was written. */
+    /** Returns false if no document was listed, or if an upsert matched none. StaleConfig means that nothing was written. */
     boolean run(Set<ShardId> shards) {
         Operation reading = operation.part(
                 "find",
@@ -136,7 +140,7 @@ final class IndexedMultiWrite {
                 }
                 write(batch);
             }
-            return any;
+            return BsonBoolean.TRUE.equals(statement.get("upsert")) ? matched : any;
         }
     }
 
@@ -144,7 +148,7 @@ final class IndexedMultiWrite {
         // A shard's cursor can wait for a long time while the others' documents are written.
         RawBuilder find = new RawBuilder()
                 .put("find", routing.namespace().collection())
-                .value("filter", statement.find("q"))
+                .put("filter", withoutRandom(statement.find("q").document()))
                 .put("batchSize", BATCH_DOCUMENTS)
                 .put("noCursorTimeout", true)
                 .openDocument("projection");
@@ -159,6 +163,18 @@ final class IndexedMultiWrite {
         return ReadForWrite.of(ShardRequest.read(
                         shard, routing.addVersions(find, shard).build()))
                 .command();
+    }
+
+    /** Leaves random conditions to the write, so that each document is drawn once. */
+    private static RawDocument withoutRandom(RawDocument filter) {
+        RawBuilder kept = new RawBuilder();
+        for (RawCursor condition = filter.cursor(); condition.next(); ) {
+            if (!ChargedStream.namesRandomOperator(
+                    new RawBuilder().element(condition).build())) {
+                kept.element(condition);
+            }
+        }
+        return kept.build();
     }
 
     /** Halves a batch that conflicts, so that busy documents cannot starve it. */
@@ -198,6 +214,8 @@ final class IndexedMultiWrite {
             Optional<RawDocument> committed = transaction.commit();
             committed.ifPresent(reply -> Stream.concat(replies.stream(), Stream.of(reply))
                     .forEach(each -> results.accept(Forward.reply(each).toBson())));
+            matched |= committed.isPresent()
+                    && replies.stream().anyMatch(reply -> reply.find("n").int32() > 0);
             return committed.isPresent();
         }
     }

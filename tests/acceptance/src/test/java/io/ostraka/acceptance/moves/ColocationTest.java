@@ -94,6 +94,25 @@ class ColocationTest {
     }
 
     @Test
+    void aJoinedDocumentCanExceedTheSizeOfAReply() {
+        shardByRange();
+        run(LINES);
+        String padding = "repeated".repeat(768 << 10);
+        Document join =
+                Document.parse("{$lookup: {from: 'lines', localField: '_id', foreignField: 'order', as: 'lines'}}");
+        shop.getCollection("lines")
+                .updateMany(new Document("order", 15), new Document("$set", new Document("padding", padding)));
+        Document sizes = Document.parse("{$facet: {all: [{$project: {n: {$size: '$lines'}}}]}}");
+        for (List<Document> pipeline :
+                List.of(List.of(join, sizes), List.of(join, Document.parse("{$sort: {'lines.order': 1}}"), sizes))) {
+            assertThat(shop.getCollection("orders").aggregate(pipeline).first().getList("all", Document.class))
+                    .hasSize(ORDERS)
+                    .allMatch(order -> order.getInteger("n") == 3);
+        }
+        shop.drop();
+    }
+
+    @Test
     void anEmptyCollectionStartsOnItsLeadersChunks() {
         run("{shardCollection: '@.orders', key: {_id: 'hashed'}, numInitialChunks: 7}");
         run(LINES.replace("order: 1", "order: 'hashed'"));

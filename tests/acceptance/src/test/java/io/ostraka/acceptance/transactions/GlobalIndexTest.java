@@ -113,6 +113,43 @@ class GlobalIndexTest {
     }
 
     @Test
+    void aRandomFilterDrawsEachDocumentOnce() {
+        fill(1_000);
+        create(EMAIL);
+        // Ten standard deviations around 500. Two draws would leave about 250.
+        assertThat(users.deleteMany(new Document("$sampleRate", 0.5)).getDeletedCount())
+                .isBetween(340L, 660L);
+    }
+
+    @Test
+    void aMultiUpsertInsertsIfItsMatchIsDeletedMeanwhile() {
+        create(EMAIL);
+        users.insertOne(user(1, 1, 1));
+        try (ClientSession session = shared.client().startSession()) {
+            session.startTransaction();
+            users.deleteOne(session, Filters.eq("k", 1));
+            long before = findsByKey();
+            CompletableFuture<Void> upsert = CompletableFuture.runAsync(
+                    () -> users.updateMany(
+                            Filters.eq("k", 1), Updates.set("email", 2), new UpdateOptions().upsert(true)),
+                    Thread::startVirtualThread);
+            Awaiting.await(() -> findsByKey() > before);
+            session.commitTransaction();
+            upsert.join();
+        }
+        assertThat(users.countDocuments(Filters.eq("email", 2))).isOne();
+    }
+
+    private long findsByKey() {
+        return users.aggregate(List.of(
+                        Document.parse("{$indexStats: {}}"),
+                        Document.parse("{$match: {name: 'k_1', shard: 'shard0'}}")))
+                .first()
+                .getEmbedded(List.of("accesses", "ops"), Number.class)
+                .longValue();
+    }
+
+    @Test
     void aValueIsUniqueAndItsLookupIsTargeted() {
         fill(30);
         assertThat(plan("{email: 15}")).containsEntry("suggestedGlobalIndex", new Document("email", 1));

@@ -14,6 +14,7 @@ import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
@@ -35,6 +36,7 @@ import io.ostraka.query.pipeline.EventPipeline;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.ChargedStream;
+import io.ostraka.query.run.DocumentFragments;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -217,7 +219,16 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             if (pipeline.readsOthers()) {
                 ForeignReads.checkColocated(request, pipeline, opened.view(), operation);
             }
-            return new DocumentCursor(stream(request, pipeline, opened, context, operation), opened, puller);
+            boolean joinsOnKey = pipeline.readsOthers()
+                    && operation.options().shardVersion().isPresent()
+                    && opened.view()
+                            .catalog()
+                            .find(request.namespace())
+                            .flatMap(CollectionEntry::ownership)
+                            .isPresent();
+            DocumentStream documents = stream(request, pipeline, opened, context, operation);
+            return new DocumentCursor(
+                    joinsOnKey ? DocumentFragments.split(documents, context) : documents, opened, puller);
         } catch (RuntimeException e) {
             opened.close();
             throw e;
