@@ -61,6 +61,7 @@ public enum NamespaceKind {
                     "coordinators",
                     "databases",
                     "donations",
+                    "loadMoves",
                     "mongos",
                     "movePlans",
                     "placementHistory",

@@ -7,10 +7,12 @@ import io.ostraka.command.request.cluster.KeySamplesRequest;
 import io.ostraka.command.request.cluster.LoadSamplesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.ReadableCollection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -69,9 +71,29 @@ public final class KeySampler {
 
         /** Counts the query as one operation, at the first document that it finds through an index. */
         public void found(RawDocument document) {
+            if (!counted) {
+                found(() -> Optional.of(document));
+            }
+        }
+
+        /** Counts the query as one operation, and reads its first document only if the operation is sampled. */
+        public void found(Supplier<Optional<RawDocument>> document) {
             if (!counted && enabled) {
                 counted = true;
-                operations.count(collection, () -> document);
+                operations.count(
+                        collection, () -> document.get().filter(this::isOwned).orElse(null));
+            }
+        }
+
+        /** A sample counts for the owner of its key, so an orphan would count for another shard. */
+        private boolean isOwned(RawDocument document) {
+            try {
+                return collection
+                        .ownership()
+                        .map(owned -> owned.owns(owned.key().keyOf(document)))
+                        .orElse(true);
+            } catch (CommandException invalidKey) {
+                return false;
             }
         }
 

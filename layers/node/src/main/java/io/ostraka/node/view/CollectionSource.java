@@ -83,9 +83,9 @@ public final class CollectionSource implements TailedSource {
             @Override
             public Stored next() {
                 for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                    Optional<RawDocument> document = fetch(entry.id());
+                    Optional<RawDocument> document = view.document(collection, entry.id());
                     if (document.isPresent()) {
-                        return new Stored(entry.id(), document.get());
+                        return new Stored(entry.id(), sampler.examined(document.get()));
                     }
                 }
                 return null;
@@ -126,7 +126,7 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public boolean isThere(RecordId id) {
-        return fetch(id).isPresent();
+        return view.document(collection, id).isPresent();
     }
 
     @Override
@@ -179,6 +179,13 @@ public final class CollectionSource implements TailedSource {
             }
         }
         return document;
+    }
+
+    @Override
+    public void firstMatch(RecordId id) {
+        if (counted) {
+            sampler.found(() -> view.document(collection, id));
+        }
     }
 
     @Override

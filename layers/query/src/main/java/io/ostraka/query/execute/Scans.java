@@ -125,6 +125,9 @@ final class Scans {
                 context.interruption().check();
                 counters.oneKey();
                 if ((keyFilter == null || keyFilter.test(entry)) && (!repeats || seen.add(entry.id()))) {
+                    if (last == null) {
+                        source.firstMatch(entry.id());
+                    }
                     last = entry;
                     return new Row(entry.id(), keys ? document(scan.index(), entry) : RawDocument.EMPTY);
                 }

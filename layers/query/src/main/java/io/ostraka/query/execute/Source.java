@@ -58,6 +58,9 @@ public interface Source {
     /** The document of a record, or nothing where it does not exist. */
     Optional<RawDocument> fetch(RecordId id);
 
+    /** Reports the first match of an index scan, which may never be fetched, so that the query counts as load. */
+    default void firstMatch(RecordId id) {}
+
     /** Whether this shard owns a document. True everywhere where the collection is not sharded. */
     boolean owns(RawDocument document);
 

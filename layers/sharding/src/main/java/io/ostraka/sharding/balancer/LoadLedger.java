@@ -5,11 +5,13 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.ClusterLoad.Sample;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,6 +40,7 @@ public final class LoadLedger {
     private record ChunkId(UUID collection, KeyRange range) {}
 
     private final ClusterState state;
+    private final Set<ShardId> unsampled;
     private final Map<ShardId, Rates> shards = new HashMap<>();
     private final Map<UUID, Rates> collections = new HashMap<>();
     private final Map<ChunkId, SampledChunk> chunks = new LinkedHashMap<>();
@@ -45,12 +48,16 @@ public final class LoadLedger {
 
     public LoadLedger(ClusterState state, ClusterLoad load) {
         this.state = state;
+        unsampled = load.unsampled();
         Map<UUID, ClusterState.Collection> byId = new HashMap<>();
         state.collections().forEach(collection -> byId.put(collection.uuid(), collection));
         SampledChunk last = null;
         for (Sample sample : load.samples()) {
             ClusterState.Collection collection = byId.get(sample.collection());
-            if (collection == null || sample.key().length == 0) {
+            // A key that is MaxKey in every field encodes as the end of the last chunk, where no range can start.
+            if (collection == null
+                    || sample.key().length == 0
+                    || Arrays.equals(sample.key(), collection.table().key().highest())) {
                 rates(sample.shard()).add(sample);
                 continue;
             }
@@ -71,6 +78,11 @@ public final class LoadLedger {
                     .add(sampled.rates());
         }
         chunks.keySet().removeIf(id -> !load.balanced().contains(id.collection()));
+    }
+
+    /** Whether a shard's load is known. Other shards neither donate nor receive ranges for their load. */
+    boolean isSampled(ShardId shard) {
+        return !unsampled.contains(shard);
     }
 
     Rates rates(ShardId shard) {
@@ -94,7 +106,7 @@ public final class LoadLedger {
                 _ -> Math.max(
                         MIN_TARGET,
                         state.shards().stream()
-                                .filter(shard -> shard.accepts(zone))
+                                .filter(shard -> shard.accepts(zone) && isSampled(shard.id()))
                                 .mapToDouble(shard -> rate(shard.id()))
                                 .average()
                                 .orElse(0)));

@@ -26,6 +26,15 @@ public final class LoadMoves {
     private final Map<ShardId, Long> deferredUntilMillis = new HashMap<>();
     private Set<ShardId> relieving = Set.of();
 
+    /** Adds the ranges that an earlier config server primary moved. Their cooling starts again. */
+    public synchronized void restore(List<MovedRange> ranges, long nowMillis) {
+        ranges.forEach(moved -> lastWarmMillis.put(moved, nowMillis));
+    }
+
+    public synchronized List<MovedRange> ranges() {
+        return List.copyOf(lastWarmMillis.keySet());
+    }
+
     /** Records a finished round: its inputs, its plan and the moves that it committed. */
     public synchronized void record(
             ClusterState state,
@@ -36,7 +45,7 @@ public final class LoadMoves {
         relieving = BalancerPolicy.relieved(moves);
         deferredUntilMillis.values().removeIf(until -> until <= nowMillis);
         plan.tooCostly().forEach(shard -> deferredUntilMillis.put(shard, nowMillis + DEFERRAL_MILLIS));
-        if (plan.moves().isEmpty()) {
+        if (plan.moves().isEmpty() && load.unsampled().isEmpty()) {
             // These cannot return, and become ordinary chunks.
             load.history().cooled().forEach(lastWarmMillis::remove);
         }
@@ -90,7 +99,7 @@ public final class LoadMoves {
         return new ClusterLoad.History(
                 relieving,
                 Set.copyOf(deferredUntilMillis.keySet()),
-                List.copyOf(lastWarmMillis.keySet()),
+                ranges(),
                 lastWarmMillis.entrySet().stream()
                         .filter(entry -> entry.getValue() < cooledBeforeMillis)
                         .map(Map.Entry::getKey)

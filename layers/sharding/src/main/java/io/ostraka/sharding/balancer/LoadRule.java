@@ -63,12 +63,10 @@ final class LoadRule {
     }
 
     void plan() {
-        if (!round.load.unsampled().isEmpty()) {
-            return;
-        }
         round.state.shards().stream()
                 .filter(shard -> !shard.draining() && !round.donors.contains(shard.id()))
                 .map(ClusterState.Shard::id)
+                .filter(ledger::isSampled)
                 .filter(shard -> !round.load.history().deferred().contains(shard))
                 .sorted(Comparator.comparingDouble(ledger::rate).reversed())
                 .toList()
@@ -123,6 +121,7 @@ final class LoadRule {
         return round.state.shards().stream()
                 .filter(shard -> shard.accepts(zone) && shard.hasRoomFor(sampled.collection()))
                 .map(ClusterState.Shard::id)
+                .filter(ledger::isSampled)
                 .filter(id -> !round.recipients.contains(id) && ledger.rate(id) < ledger.target(zone))
                 .min(Comparator.comparingDouble(ledger::expectedRate).thenComparingLong(round::totalBytes));
     }
@@ -137,6 +136,8 @@ final class LoadRule {
                 : List.of(new LoadedPart(ChunkPart.whole(sampled.chunk()), sampled.rates()));
         return parts.stream()
                 .filter(each -> each.rates().isSteady())
+                // If only a burst remained on the donor, the move would just relocate the overload.
+                .filter(each -> ledger.rates(sampled.chunk().owner()).lowestWithout(each.rates()) >= MIN_GAIN * target)
                 .map(each -> {
                     double rate = each.rates().typical();
                     return new Candidate(sampled, each.part(), to, rate, Math.min(rate, gap - rate), target);

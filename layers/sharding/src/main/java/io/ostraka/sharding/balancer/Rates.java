@@ -2,6 +2,7 @@ package io.ostraka.sharding.balancer;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Sums operations per second for each period of the observation window. */
@@ -52,6 +53,14 @@ final class Rates {
 
     double lowest() {
         return Arrays.stream(periods).min().orElseThrow();
+    }
+
+    /** Returns the lowest rate of any period after subtracting a part of this load. */
+    double lowestWithout(Rates part) {
+        return IntStream.range(0, periods.length)
+                .mapToDouble(i -> periods[i] - part.periods[i])
+                .min()
+                .orElseThrow();
     }
 
     double latest() {

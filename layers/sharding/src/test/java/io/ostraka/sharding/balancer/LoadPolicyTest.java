@@ -4,42 +4,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.placement.ShardId;
 import java.util.Set;
-import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
 class LoadPolicyTest {
-    private static final IntToDoubleFunction HOT_RANGE = key -> key >= 110 && key < 170 ? 10 : 0;
     private static final ShardId FIRST = new ShardId("s0");
     private static final ShardId SECOND = new ShardId("s1");
     private static final ShardId THIRD = new ShardId("s2");
 
     private final SimulatedCluster cluster = new SimulatedCluster(3, 1);
 
+    private static double hotRange(int key) {
+        return key >= 110 && key < 170 ? 10 : 0;
+    }
+
     @Test
     void spreadsOnlyTheHotKeysAndReturnsThemWhenCool() {
         cluster.coolingSteps = 5;
-        assertThat(cluster.run(8, HOT_RANGE)).isBetween(2, 4);
-        assertThat(cluster.imbalance(HOT_RANGE)).isLessThan(1.15);
+        assertThat(cluster.run(8, LoadPolicyTest::hotRange)).isBetween(2, 4);
+        assertThat(cluster.imbalance(LoadPolicyTest::hotRange)).isLessThan(1.15);
         assertThat(cluster.movedShare() * cluster.keys).isLessThan(45);
-        assertThat(cluster.run(10, HOT_RANGE)).isZero();
+        assertThat(cluster.run(10, LoadPolicyTest::hotRange)).isZero();
         cluster.run(15, _ -> 0);
-        assertThat(cluster.imbalance(HOT_RANGE)).isEqualTo(3);
+        assertThat(cluster.imbalance(LoadPolicyTest::hotRange)).isEqualTo(3);
     }
 
     @Test
     void ignoresBurstsAndLightLoad() {
-        cluster.run(3, key -> 100 * HOT_RANGE.applyAsDouble(key));
-        cluster.run(8, key -> HOT_RANGE.applyAsDouble(key) / 20);
+        cluster.run(3, key -> 100 * hotRange(key));
+        cluster.run(8, key -> hotRange(key) / 20);
         assertThat(cluster.moves).isEmpty();
     }
 
     @Test
     void burstDoesNotInflateALastingLoad() {
-        cluster.run(1, key -> key >= 500 && key < 900 ? 5 : HOT_RANGE.applyAsDouble(key));
-        cluster.run(10, HOT_RANGE);
+        cluster.run(1, key -> key >= 500 && key < 900 ? 5 : hotRange(key));
+        cluster.run(10, LoadPolicyTest::hotRange);
         assertThat(cluster.moves).extracting(BalancerPolicy.Move::from).containsOnly(FIRST);
     }
 
@@ -47,6 +49,12 @@ class LoadPolicyTest {
     void reportsOneHotKey() {
         assertThat(cluster.run(6, key -> key == 7 ? 900 : 0)).isZero();
         assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("hotValue");
+    }
+
+    @Test
+    void burstAcrossTwoPeriodsDoesNotMoveOneHotKey() {
+        cluster.run(2, key -> key == 7 ? 900 : key >= 100 && key < 900 ? 1 : 0);
+        assertThat(cluster.run(6, key -> key == 7 ? 900 : 0)).isZero();
     }
 
     @Test
@@ -74,6 +82,23 @@ class LoadPolicyTest {
     }
 
     @Test
+    void balancesTheOtherShardsWhileOneIsUnsampled() {
+        cluster.unsampled = Set.of(SECOND);
+        assertOnlyTheThirdShardReceives();
+    }
+
+    @Test
+    void returnsCooledRangesOnceAllShardsAreSampledAgain() {
+        cluster.coolingSteps = 5;
+        cluster.run(8, LoadPolicyTest::hotRange);
+        cluster.unsampled = Set.of(SECOND);
+        assertThat(cluster.run(15, _ -> 0)).isZero();
+        cluster.unsampled = Set.of();
+        cluster.run(15, _ -> 0);
+        assertThat(cluster.imbalance(LoadPolicyTest::hotRange)).isEqualTo(3);
+    }
+
+    @Test
     void avoidsAFullDisk() {
         cluster.shards.set(1, new ClusterState.Shard(SECOND, false, Set.of(), 1 << 20));
         assertOnlyTheThirdShardReceives();
@@ -95,11 +120,11 @@ class LoadPolicyTest {
     }
 
     private void assertOnlyTheThirdShardReceives() {
-        cluster.run(14, HOT_RANGE);
+        cluster.run(14, LoadPolicyTest::hotRange);
         assertThat(cluster.moves)
                 .filteredOn(move -> move.reason() == BalancerPolicy.Reason.LOAD)
                 .extracting(BalancerPolicy.Move::to)
                 .containsOnly(THIRD);
-        assertThat(cluster.run(6, HOT_RANGE)).isZero();
+        assertThat(cluster.run(6, LoadPolicyTest::hotRange)).isZero();
     }
 }

@@ -50,6 +50,7 @@ final class SimulatedCluster {
     final int keys;
     List<HotSpot> hotSpots = List.of();
 
+    Set<ShardId> unsampled = Set.of();
     int coolingSteps = Integer.MAX_VALUE;
     RoutingTable table;
 
@@ -192,7 +193,7 @@ final class SimulatedCluster {
         ClusterLoad load = new ClusterLoad(
                 samples,
                 Set.of(COLLECTION),
-                Set.of(),
+                unsampled,
                 true,
                 history.history((++step - coolingSteps) * STEP_MILLIS, Set.of(COLLECTION)),
                 (_, part) -> OptionalLong.of(keysIn(part.range()).count() * KEY_BYTES));

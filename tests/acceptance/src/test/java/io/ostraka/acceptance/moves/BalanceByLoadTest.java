@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.bson.types.MaxKey;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BalanceByLoadTest {
     private static final int DOCUMENTS = 3_000;
     private static final int BATCH = 30;
+    private static final long ORPHAN_DELAY_MILLIS = 900_000;
     private static final Duration SOON = Duration.ofMillis(300);
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -46,7 +48,8 @@ class BalanceByLoadTest {
         cluster = new ClusterByHand(
                 directory,
                 1,
-                new Balancer.Limits(SOON, SOON, SOON, Duration.ZERO, Balancer.Limits.DEFAULT.indexLooks()));
+                new Balancer.Limits(SOON, SOON, SOON, Duration.ZERO, Balancer.Limits.DEFAULT.indexLooks()),
+                ORPHAN_DELAY_MILLIS);
         List.of("shard0", "shard1", "shard2").forEach(name -> cluster.shard(name, 1));
         admin = new Admin(cluster.client());
         collection = admin.client().getDatabase("d").getCollection("c");
@@ -93,7 +96,7 @@ class BalanceByLoadTest {
     }
 
     @Test
-    void hotRangeIsPlannedSpreadAndMergedAgain() {
+    void hotRangeIsPlannedSpreadAndMergedAfterAConfigServerRestart() {
         admin.config("settings").deleteOne(Filters.eq("_id", "balanceByLoad"));
         assertThat(dryRun()).as("without the setting, as after an upgrade").containsEntry("balanceByLoad", false);
         admin.config("settings").insertOne(Document.parse("{_id: 'balanceByLoad', enabled: false, windowSeconds: 8}"));
@@ -109,7 +112,11 @@ class BalanceByLoadTest {
         admin.run("{balancerStart: 1}");
         updateUntil(1_000, 1_150, () -> admin.owners("d.c").size() == 3 && logged("loadImbalance"));
 
+        admin.run("{balancerStop: 1}");
         configure("coolSeconds", 1);
+        cluster.stopConfigServers();
+        cluster.startConfigServers();
+        admin.run("{balancerStart: 1}");
         Awaiting.await(() -> admin.chunks("d.c").size() == 1 && logged("cooledRange"));
         List<Integer> counts =
                 collection.find().map(document -> document.getInteger("n")).into(new ArrayList<>());
@@ -136,12 +143,52 @@ class BalanceByLoadTest {
     @Test
     void scansAndMigrationsAreNoLoad() {
         admin.run("{balancerStop: 1}");
+        var database = admin.client().getDatabase("d");
+        database.runCommand(Document.parse("{create: 'clustered', clusteredIndex: {key: {_id: 1}, unique: true}}"));
+        MongoCollection<Document> clustered = database.getCollection("clustered");
+        clustered.insertOne(new Document("n", 0));
         updateUntil(7, 8, () -> totalRate() > 0);
         Awaiting.await(() -> {
+            for (int i = 0; i < BATCH; i++) {
+                assertThat(clustered.find(Filters.eq("n", 1)).first()).isNull();
+            }
             admin.run(Document.parse("{moveChunk: 'd.c', find: {_id: 1}, _waitForDelete: true}")
                     .append("to", admin.owners("d.c").contains("shard0") ? "shard1" : "shard0"));
             assertThat(collection.countDocuments(Filters.gte("n", 0))).isEqualTo(DOCUMENTS);
             return totalRate() == 0;
+        });
+    }
+
+    @Test
+    void maxKeyDocumentDoesNotStopTheBalancer() {
+        collection.insertOne(new Document("_id", new MaxKey()));
+        updateUntil(1_000, 1_150, () -> {
+            assertThat(collection.find(Filters.eq(new MaxKey())).first()).isNotNull();
+            return logged("loadImbalance");
+        });
+    }
+
+    @Test
+    void coveredQueriesAreLoadAndOrphansAreNot() {
+        admin.run("{balancerStop: 1}");
+        updateUntil(7, 8, () -> totalRate() > 0);
+        admin.run("{moveRange: 'd.c', min: {_id: 100}, max: {_id: 200}, toShard: 'shard1'}");
+        try (var donor = ClusterByHand.direct(cluster.members("shard0").getFirst())) {
+            Awaiting.await(() -> {
+                donor.getDatabase("d")
+                        .getCollection("c")
+                        .find(Filters.gte("_id", 150))
+                        .first();
+                return totalRate() == 0;
+            });
+        }
+        Awaiting.await(() -> {
+            assertThat(collection
+                            .find(Filters.gte("_id", 500))
+                            .projection(new Document("_id", 1))
+                            .first())
+                    .containsEntry("_id", 500);
+            return totalRate() > 0;
         });
     }
 

@@ -38,10 +38,21 @@ public final class LoadInputs {
     private final ConfigServices services;
     private final LoadCollector collector;
     private final LoadMoves moves = new LoadMoves();
+    private final StoredLoadMoves stored;
+    private boolean restored;
 
     public LoadInputs(ConfigServices services, LoadCollector collector) {
         this.services = services;
         this.collector = collector;
+        stored = new StoredLoadMoves(services);
+    }
+
+    private synchronized LoadMoves moves() {
+        if (!restored) {
+            moves.restore(stored.read(), nowMillis());
+            restored = true;
+        }
+        return moves;
     }
 
     /** Returns the load, treating the {@code assumed} collections as if they had {@code balanceByLoad}. */
@@ -67,12 +78,13 @@ public final class LoadInputs {
                 balanced,
                 snapshot.unsampled(),
                 services.settings().autosplit(),
-                moves.history(nowMillis() - services.settings().loadCooling().toMillis(), merged),
+                moves().history(nowMillis() - services.settings().loadCooling().toMillis(), merged),
                 (collection, part) -> measure(collection, part, samples));
     }
 
     void record(ClusterState state, ClusterLoad load, BalancerPolicy.Plan plan, List<BalancerPolicy.Move> committed) {
-        moves.record(state, load, plan, committed, nowMillis());
+        moves().record(state, load, plan, committed, nowMillis());
+        stored.write(moves().ranges());
     }
 
     private long nowMillis() {
