@@ -4,6 +4,7 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -73,11 +74,22 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
             return table.head().uuid();
         }
 
-        /** Returns empty for a bound from before a refinement of the shard key that lies below all chunks. */
-        Optional<Chunk> chunkAt(byte[] key) {
-            return Arrays.compareUnsigned(key, table.key().lowest()) < 0
-                    ? Optional.empty()
-                    : Optional.of(table.chunkOf(key));
+        /** Returns the chunks of a moved range that are not on its origin. It may have been split or merged since. */
+        List<Chunk> displaced(ClusterLoad.MovedRange moved) {
+            List<Chunk> chunks = new ArrayList<>();
+            byte[] key = moved.range().min();
+            // A bound from before a refinement of the shard key can lie below all chunks.
+            if (Arrays.compareUnsigned(key, table.key().lowest()) < 0) {
+                key = table.key().lowest();
+            }
+            while (Arrays.compareUnsigned(key, moved.range().max()) < 0) {
+                Chunk chunk = table.chunkOf(key);
+                if (!chunk.owner().equals(moved.origin())) {
+                    chunks.add(chunk);
+                }
+                key = chunk.range().max();
+            }
+            return chunks;
         }
 
         Collection after(BalancerPolicy.Move move) {

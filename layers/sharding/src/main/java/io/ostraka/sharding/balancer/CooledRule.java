@@ -18,29 +18,20 @@ final class CooledRule {
         }
         round.load.history().cooled().stream()
                 .filter(cooled -> round.load.balanced().contains(cooled.collection()))
-                .flatMap(cooled -> round
-                        .state
-                        .collection(cooled.collection())
-                        .flatMap(collection -> moveBack(round, collection, cooled))
-                        .stream())
+                .flatMap(cooled -> round.state.collection(cooled.collection()).stream()
+                        .flatMap(collection -> collection.displaced(cooled).stream()
+                                .flatMap(chunk -> moveBack(round, collection, chunk, cooled.origin()).stream())))
                 .findFirst()
                 .ifPresent(round::add);
     }
 
     private static Optional<BalancerPolicy.Move> moveBack(
-            Round round, ClusterState.Collection collection, ClusterLoad.MovedRange cooled) {
-        Chunk chunk = collection.chunkAt(cooled.range().min()).orElse(null);
-        if (chunk == null) {
-            return Optional.empty();
-        }
-        ShardId to = cooled.origin();
+            Round round, ClusterState.Collection collection, Chunk chunk, ShardId to) {
         Optional<String> zone = collection.zoneOf(chunk.range());
         List<ClusterState.Shard> shards = round.state.shards().stream()
                 .filter(shard -> shard.accepts(zone))
                 .toList();
         if (!collection.mayMove()
-                || !cooled.range().covers(chunk.range())
-                || chunk.owner().equals(to)
                 || round.ledger.isWarm(collection.uuid(), chunk.range())
                 || shards.stream().noneMatch(shard -> shard.id().equals(to) && shard.hasRoomFor(collection))) {
             return Optional.empty();

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
@@ -45,33 +44,25 @@ public final class LoadMoves {
         relieving = BalancerPolicy.relieved(moves);
         deferredUntilMillis.values().removeIf(until -> until <= nowMillis);
         plan.tooCostly().forEach(shard -> deferredUntilMillis.put(shard, nowMillis + DEFERRAL_MILLIS));
-        if (plan.moves().isEmpty() && load.unsampled().isEmpty()) {
-            // These cannot return, and become ordinary chunks.
-            load.history().cooled().forEach(lastWarmMillis::remove);
-        }
         if (!lastWarmMillis.isEmpty()) {
             LoadLedger ledger = new LoadLedger(state, load);
-            lastWarmMillis
-                    .keySet()
-                    .removeIf(moved -> !load.balanced().contains(moved.collection())
-                            || chunk(state, moved)
-                                    .filter(chunk -> !chunk.owner().equals(moved.origin()))
-                                    .isEmpty());
-
-            lastWarmMillis.replaceAll((moved, millis) -> ledger.isWarm(
-                            moved.collection(),
-                            chunk(state, moved).orElseThrow().range())
-                    ? Long.valueOf(nowMillis)
-                    : millis);
+            // Cooled ranges that an idle round did not return become ordinary chunks.
+            boolean idle = plan.moves().isEmpty() && load.unsampled().isEmpty();
+            for (MovedRange moved : ranges()) {
+                List<Chunk> chunks = state.collection(moved.collection())
+                        .filter(collection -> load.balanced().contains(collection.uuid()))
+                        .map(collection -> collection.displaced(moved))
+                        .orElse(List.of());
+                if (chunks.stream().anyMatch(chunk -> ledger.isWarm(moved.collection(), chunk.range()))) {
+                    lastWarmMillis.put(moved, nowMillis);
+                } else if (chunks.isEmpty() || (idle && load.history().cooled().contains(moved))) {
+                    lastWarmMillis.remove(moved);
+                }
+            }
         }
         moves.stream()
                 .filter(move -> move.reason() == BalancerPolicy.Reason.LOAD)
                 .forEach(move -> add(move, nowMillis));
-    }
-
-    private static Optional<Chunk> chunk(ClusterState state, MovedRange moved) {
-        return state.collection(moved.collection())
-                .flatMap(collection -> collection.chunkAt(moved.range().min()));
     }
 
     private void add(BalancerPolicy.Move move, long nowMillis) {

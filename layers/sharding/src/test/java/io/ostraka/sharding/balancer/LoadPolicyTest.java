@@ -2,7 +2,10 @@ package io.ostraka.sharding.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.placement.Chunk;
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -94,7 +97,32 @@ class LoadPolicyTest {
         cluster.unsampled = Set.of(SECOND);
         assertThat(cluster.run(15, _ -> 0)).isZero();
         cluster.unsampled = Set.of();
-        cluster.run(15, _ -> 0);
+        assertHotKeysReturn();
+    }
+
+    @Test
+    void remembersAHotRangeAfterAPauseLongerThanTheCoolingTime() {
+        cluster.run(8, LoadPolicyTest::hotRange);
+        cluster.coolingSteps = 0;
+        cluster.run(1, LoadPolicyTest::hotRange);
+        assertHotKeysReturn();
+    }
+
+    @Test
+    void returnsARangeThatWasSplitAfterItsMove() {
+        cluster.run(8, LoadPolicyTest::hotRange);
+        for (int key = 110; key < 170; key += 15) {
+            KeyRange range = cluster.range(key, key + 1);
+            ShardId owner = cluster.table.chunkOf(range.min()).owner();
+            cluster.table = cluster.table.with(
+                    List.of(new Chunk(range, owner, cluster.table.highest().asLong() + 1)));
+        }
+        assertHotKeysReturn();
+    }
+
+    private void assertHotKeysReturn() {
+        cluster.coolingSteps = 5;
+        cluster.run(25, _ -> 0);
         assertThat(cluster.imbalance(LoadPolicyTest::hotRange)).isEqualTo(3);
     }
 
