@@ -47,10 +47,8 @@ final class ShardDirectory {
         try {
             return target.run("admin", command, Map.of(), RetryPolicy.IDEMPOTENT, operation);
         } catch (CommandException error) {
-            // A silent former address outlasts the deadline of a recovery attempt.
-            if (error.code().kind() == ErrorCode.Kind.FAILOVER || RetryPolicy.mayHideFailover(error)) {
-                suspect.set(true);
-            }
+            // A former address can be silent or belong to any other server, so any error can mean a move.
+            suspect.set(true);
             throw error;
         }
     }
@@ -62,7 +60,7 @@ final class ShardDirectory {
                 : shards.stream().filter(refresh(operation)::contains).toList();
     }
 
-    /** Reloads the addresses if a shard was unreachable. */
+    /** Reloads the addresses if a command has failed. */
     void refreshAfterFailure(Operation operation) {
         if (suspect.getAndSet(false)) {
             refresh(operation);

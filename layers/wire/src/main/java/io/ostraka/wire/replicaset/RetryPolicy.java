@@ -43,7 +43,7 @@ public enum RetryPolicy {
     }
 
     /** Whether a command may have ended without any reply from the member. */
-    public static boolean mayHideFailover(CommandException error) {
+    static boolean mayHideFailover(CommandException error) {
         return switch (error.code()) {
             case MAX_TIME_MS_EXPIRED, CLIENT_DISCONNECT, INTERRUPTED, NETWORK_TIMEOUT, HOST_UNREACHABLE -> true;
             default -> false;

@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -332,7 +333,29 @@ class ClusterIdentityTest {
 
     @Test
     @Tag("long")
-    void aPreparedTransactionFindsAMovedCoordinatorWhoseOldAddressIsSilent() throws IOException {
+    void aPreparedTransactionFindsAMovedCoordinatorWhoseOldAddressIsSilent() throws Exception {
+        moveCoordinator(
+                () -> new ServerSocket(shard.getFirst().process().port(), 50, InetAddress.getLoopbackAddress()));
+    }
+
+    @Test
+    @Tag("long")
+    void aPreparedTransactionFindsAMovedCoordinatorWhoseOldAddressHasAnotherKey() throws Exception {
+        moveCoordinator(() -> startWithAnotherKey(shard.getFirst().process().port()));
+    }
+
+    private RouterProcess startWithAnotherKey(int port) {
+        return RouterProcess.start(
+                InProcess.settings(
+                        port,
+                        Optional.empty(),
+                        StartParameters.DEFAULT,
+                        Clock.SYSTEM,
+                        ClusterKey.of("another cluster")),
+                "config/" + config.getLast().address());
+    }
+
+    private void moveCoordinator(Callable<AutoCloseable> occupyOldAddress) throws Exception {
         start(1, 1);
         Node coordinator = shard.getFirst();
         Node participant = addShard("other");
@@ -349,9 +372,8 @@ class ClusterIdentityTest {
                 .getEmbedded(List.of("transactions", "currentPrepared"), Long.class);
         assertThat(prepared.get()).isOne();
 
-        int oldPort = coordinator.process().port();
         coordinator.close();
-        try (ServerSocket _ = new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress())) {
+        try (AutoCloseable _ = occupyOldAddress.call()) {
             Node moved = members.start(Kind.SHARD, coordinator.directory());
             addShard(moved, "");
             Awaiting.await(() -> prepared.get() == 0);
@@ -406,14 +428,7 @@ class ClusterIdentityTest {
         settings.getList("members", Document.class).get(1).put("priority", 1);
         first.admin().run(new Document("replSetReconfig", settings.append("version", 10)));
         first.close();
-        try (RouterProcess _ = RouterProcess.start(
-                InProcess.settings(
-                        first.process().port(),
-                        Optional.empty(),
-                        StartParameters.DEFAULT,
-                        Clock.SYSTEM,
-                        ClusterKey.of("another cluster")),
-                "config/" + config.get(1).address())) {
+        try (RouterProcess _ = startWithAnotherKey(first.process().port())) {
             var collection = client.getDatabase("e").getCollection("c");
             collection.insertOne(new Document());
             assertThat(collection.countDocuments()).isOne();
