@@ -146,7 +146,8 @@ class ConsistencyTest {
     void snapshotsMatchTheStreamUnderTransactionsAndMigrations() {
         // With the cluster time ahead, the shards' writes often get equal times.
         cluster.skew("shard1", Duration.ofMinutes(10));
-        things.updateOne(eq("k", 11), inc("n", 1));
+        // The router that supplies the start time must see the jump, which expires all earlier snapshots.
+        run(BsonDocument.parse("{update: 'things', updates: [{q: {k: 11}, u: {$inc: {n: 1}}}]}"));
         cluster.skew("shard1", Duration.ZERO);
         BsonTimestamp start = now();
         List<CompletableFuture<Void>> writers = IntStream.range(0, 6)
