@@ -20,6 +20,7 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
+import io.ostraka.sharding.state.ReshardDonorState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -227,7 +228,7 @@ public final class PlacementRefresher {
             KeyRanges owned = table.rangesOf(shard);
             Ownership now = before.isPresent() && !release
                     ? before.get().refreshed(table.key(), version, owned)
-                    : withMoves(Ownership.of(table.key(), version, owned)
+                    : withCriticalSections(Ownership.of(table.key(), version, owned)
                             .withRetainedKey(before.flatMap(Ownership::retainedKey)));
             if (before.isPresent() && !before.get().isPrepared()) {
                 now = give(before.get(), now);
@@ -239,8 +240,8 @@ public final class PlacementRefresher {
                     namespace, Optional.of(now.withGlobalIndexes(table.head().globalIndexes())));
         }
 
-        /** Who lets the writers of a change go on, perhaps late, does not let those go on who wait for a move. */
-        private Ownership withMoves(Ownership released) {
+        /** A DDL operation's release can arrive late, and must not end the critical section of a migration or resharding. */
+        private Ownership withCriticalSections(Ownership released) {
             Ownership blocked = released;
             for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.DONATIONS)) {
                 if (!MoveRows.uuid(row).equals(entry.uuid())) {
@@ -252,6 +253,17 @@ public final class PlacementRefresher {
                     case COMMITTING -> blocked.commit(range);
                     case FOLLOWING, GIVEN, ABORTED -> blocked;
                 };
+            }
+            // A resharding donor changes its state under the ownership lock, which is held here.
+            KeyRange all = new KeyRange(released.key().lowest(), released.key().highest());
+            for (BsonDocument row : StoredRows.all(evaluation.view(), ReshardRows.DONORS)) {
+                if (ReshardRows.plan(row).uuid().equals(entry.uuid())) {
+                    blocked = switch (ReshardDonorState.of(row)) {
+                        case BLOCKED -> blocked.block(all);
+                        case COMMITTING -> blocked.commit(all);
+                        case FOLLOWING -> blocked;
+                    };
+                }
             }
             return blocked;
         }

@@ -16,6 +16,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -208,6 +210,42 @@ class LatePreparationTest {
             assertThat(ask(cluster, shard, create.formatted("one")).find("ok")).isNotNull();
             assertThatThrownBy(() -> ask(cluster, shard, create.formatted("other")))
                     .hasMessageContaining("it belongs to late.one");
+        }
+    }
+
+    /** A write that ran after the recipients had drained would be missing from the resharded collection. */
+    @Test
+    void aLateReleaseKeepsTheCriticalSectionOfAResharding(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            String shard = cluster.members("a").getFirst();
+            try (MongoClient client = cluster.client()) {
+                Admin admin = new Admin(client);
+                MongoCollection<Document> things = client.getDatabase("late").getCollection("things");
+                admin.run("{shardCollection: 'late.things', key: {k: 1}}");
+                admin.run("{reshardCollection: 'late.things', key: {_id: 'hashed'}, reversible: true}");
+                UUID revert = admin.config("collections")
+                        .find(new Document("_id", "late.things"), BsonDocument.class)
+                        .first()
+                        .getDocument("reshardingFields")
+                        .getBinary("reshardingUUID")
+                        .asUuid();
+                for (BsonDocument step : List.of(
+                        new ReshardBlockRequest(revert, 100, 600_000).toBson(),
+                        new ReshardDecideRequest(revert, 100).toBson())) {
+                    ask(cluster, shard, step.toJson());
+                    ask(cluster, shard, "{_shardsvrRefreshPlacement: 'late.things', release: true}");
+                    assertThatThrownBy(() -> things.withTimeout(300, TimeUnit.MILLISECONDS)
+                                    .insertOne(new Document()))
+                            .isInstanceOf(MongoException.class);
+                }
+                assertThatThrownBy(() ->
+                                things.withTimeout(300, TimeUnit.MILLISECONDS).countDocuments())
+                        .isInstanceOf(MongoException.class);
+                admin.run("{finalizeReshardCollection: 'late.things'}");
+                things.insertOne(FIRST);
+                assertThat(things.find()).contains(FIRST);
+            }
         }
     }
 
