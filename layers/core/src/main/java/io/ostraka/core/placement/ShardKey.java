@@ -368,12 +368,7 @@ public final class ShardKey {
         for (var entry : prefix.entrySet()) {
             refuseImpossible(entry.getKey(), entry.getValue().getBsonType());
         }
-        BsonDocument whole = lowestBound();
-        whole.putAll(prefix);
-        boolean top = prefix.values().stream().allMatch(value -> value.getBsonType() == BsonType.MAX_KEY);
-        if (top) {
-            return highestBound();
-        }
+        BsonDocument whole = extendBound(prefix);
         for (int i = 0; i < fields.size(); i++) {
             BsonType type = whole.get(fields.get(i).name).getBsonType();
             if (fields.get(i).hashed
@@ -385,6 +380,30 @@ public final class ShardKey {
             }
         }
         return whole;
+    }
+
+    /** Extends a stored bound to all fields. It is not validated, because a split can take any document's values. */
+    public BsonDocument extendBound(BsonDocument prefix) {
+        if (prefix.values().stream().allMatch(value -> value.getBsonType() == BsonType.MAX_KEY)) {
+            return highestBound();
+        }
+        BsonDocument whole = lowestBound();
+        whole.putAll(prefix);
+        return whole;
+    }
+
+    /** Extends an encoded lower bound from before a refinement with MinKey for each added field. */
+    public byte[] extendLowerBound(byte[] bound) {
+        int end = 0;
+        int rest = 0;
+        while (end < bound.length - 1 && rest < lowest.length - 1) {
+            end = KeyString.valueEnd(bound, end, false);
+            rest = KeyString.valueEnd(lowest, rest, false);
+        }
+        return ByteBuffer.allocate(end + lowest.length - rest)
+                .put(bound, 0, end)
+                .put(lowest, rest, lowest.length - rest)
+                .array();
     }
 
     /** Types that no document's key holds: a range or a search that names them is a mistake. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class KeyReservoir {
     static final int MAX_KEYS = 256;
     private static final int MAX_BYTES = 16 << 10;
-    private static final int MAX_KEY_BYTES = 4 << 10;
+    static final int MAX_KEY_BYTES = 4 << 10;
 
     /** Keys in random order, and the estimated length of the stream. */
     record Sample(List<RawDocument> keys, long count) {}

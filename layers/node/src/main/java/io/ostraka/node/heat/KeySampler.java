@@ -148,17 +148,21 @@ public final class KeySampler {
         return RawDocument.of(nested);
     }
 
-    static void add(
+    private static void add(
             KeyReservoir reservoir, long weight, ReadableCollection collection, Supplier<RawDocument> document) {
+        keyOf(collection, document).ifPresent(key -> reservoir.add(key, weight));
+    }
+
+    static Optional<RawDocument> keyOf(ReadableCollection collection, Supplier<RawDocument> document) {
         try {
-            reservoir.add(
-                    RawDocument.of(collection.ownership().orElseThrow().key().boundOf(document.get()))
-                            .compact(),
-                    weight);
+            return collection
+                    .ownership()
+                    .map(owned ->
+                            RawDocument.of(owned.key().boundOf(document.get())).compact());
         } catch (RuntimeException invalidKey) {
             // An exception in the applier would stop the member.
-
             LOG.debug("Skipped a key sample of {}", collection.namespace(), invalidKey);
+            return Optional.empty();
         }
     }
 

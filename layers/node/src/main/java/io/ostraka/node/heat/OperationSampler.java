@@ -40,7 +40,12 @@ final class OperationSampler {
                 ? null
                 : document.get();
         if (sampled != null && keyed) {
-            KeySampler.add(reservoir, weight, collection, () -> sampled);
+            // An operation whose key is too long to keep still loads the shard.
+            reservoir.add(
+                    KeySampler.keyOf(collection, () -> sampled)
+                            .filter(key -> key.size() <= KeyReservoir.MAX_KEY_BYTES)
+                            .orElse(NO_KEY),
+                    weight);
         } else if (sampled != null) {
             reservoir.add(NO_KEY, weight);
         }

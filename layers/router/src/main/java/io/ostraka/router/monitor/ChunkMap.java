@@ -135,8 +135,8 @@ final class ChunkMap {
 
     /** Describes a range by the chunks that it overlaps. */
     private Document locate(BsonDocument stored) {
-        BsonDocument min = table.key().completeBound(stored.getDocument("min"));
-        BsonDocument max = table.key().completeBound(stored.getDocument("max"));
+        BsonDocument min = table.key().extendBound(stored.getDocument("min"));
+        BsonDocument max = table.key().extendBound(stored.getDocument("max"));
         byte[] end = table.key().encodeBound(max);
         int first = index.positionOf(table.key().encodeBound(min));
         int last = index.positionOf(end);

@@ -360,8 +360,8 @@ public final class CollectionChanges {
             long version = 1L << 32;
             for (ChunkRow chunk : old.rows()) {
                 BsonDocument stored = chunk.at(version++).toBson();
-                stored.put("min", key.completeBound(chunk.min()));
-                stored.put("max", key.completeBound(chunk.max()));
+                stored.put("min", key.extendBound(chunk.min()));
+                stored.put("max", key.extendBound(chunk.max()));
                 changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, stored));
             }
             for (BsonDocument zone :

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.bson.BsonUndefined;
 import org.bson.Document;
 import org.bson.types.MaxKey;
 import org.jspecify.annotations.NullMarked;
@@ -190,6 +191,41 @@ class BalanceByLoadTest {
                     .containsEntry("_id", 500);
             return totalRate() > 0;
         });
+    }
+
+    @Test
+    void operationsOnLongKeysAreLoad() {
+        admin.run("{balancerStop: 1}");
+        admin.run("{enableSharding: 'e', primaryShard: 'shard1'}");
+        admin.run("{shardCollection: 'e.c', key: {k: 1}}");
+        Awaiting.await(() -> {
+            admin.client().getDatabase("e").getCollection("c").insertOne(new Document("k", "x".repeat(5_000)));
+            return dryRun().getEmbedded(List.of("load", "operationsPerSecond", "shard1"), Double.class) > 0;
+        });
+    }
+
+    @Test
+    void keyIsRefinedAfterASplitAtUndefinedAndOnlyMovedRangesReturn() {
+        collection.drop();
+        admin.run("{shardCollection: 'd.c', key: {_id: 1, u: 1}}");
+        admin.run("{moveRange: 'd.c', min: {_id: -9, u: 0}, max: {_id: -1, u: 0}, toShard: 'shard2'}");
+        collection.insertMany(IntStream.range(0, 150)
+                .mapToObj(id -> new Document("_id", id).append("u", new BsonUndefined()))
+                .toList());
+        Awaiting.await(() -> {
+            random.ints(BATCH, 0, 150)
+                    .forEach(id ->
+                            assertThat(collection.find(Filters.eq(id)).first()).isNotNull());
+            return logged("loadImbalance");
+        });
+        admin.run("{balancerStop: 1}");
+        collection.createIndex(Document.parse("{_id: 1, u: 1, z: 1}"));
+        admin.run("{refineCollectionShardKey: 'd.c', key: {_id: 1, u: 1, z: 1}}");
+        configure("coolSeconds", 1);
+        admin.run("{balancerStart: 1}");
+        Awaiting.await(() -> admin.config("loadMoves").countDocuments() == 0);
+        assertThat(admin.owners("d.c")).containsOnly("shard0", "shard2");
+        assertThat(collection.countDocuments()).isEqualTo(150);
     }
 
     private double totalRate() {
