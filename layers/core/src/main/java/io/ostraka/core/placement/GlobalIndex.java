@@ -1,7 +1,9 @@
 package io.ostraka.core.placement;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.List;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -58,11 +60,13 @@ public record GlobalIndex(String name, RawDocument spec, Namespace entries, bool
 
     /** Returns the {@code global} option of an index. Drivers that discard unknown options can send it as {@code storageEngine.ostraka.global}. */
     public static BsonValue optionOf(BsonDocument spec) {
-        return spec.get(
-                "global",
-                spec.get("storageEngine") instanceof BsonDocument engines
-                                && engines.get("ostraka") instanceof BsonDocument own
-                        ? own.get("global", BsonBoolean.FALSE)
-                        : BsonBoolean.FALSE);
+        BsonValue own = spec.get("storageEngine") instanceof BsonDocument engines
+                ? engines.get("ostraka", new BsonDocument())
+                : new BsonDocument();
+        if (!own.isDocument() || !Set.of("global").containsAll(own.asDocument().keySet())) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "storageEngine.ostraka must be a document whose only field is 'global'");
+        }
+        return spec.get("global", own.asDocument().get("global", BsonBoolean.FALSE));
     }
 }

@@ -183,6 +183,8 @@ class GlobalIndexTest {
             assertThatThrownBy(() -> create("{name: 'a', global: true, " + spec + "}"))
                     .hasMessageContaining("cannot be global");
         }
+        assertThatThrownBy(() -> create("{key: {a: 1}, name: 'a', storageEngine: {ostraka: {globl: true}}}"))
+                .hasMessageContaining("only field is 'global'");
         assertThat(users.listIndexes()).hasSize(2);
         assertThat(entryCollections()).isEmpty();
     }
