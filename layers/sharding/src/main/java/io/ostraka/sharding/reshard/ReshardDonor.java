@@ -227,7 +227,7 @@ final class ReshardDonor implements AutoCloseable {
             parts.locks()
                     .drain(entry.ident(), all(entry.ownership().orElseThrow().key()), draining);
         } catch (CommandException e) {
-            unblock(id, attempt, operation);
+            unblockQuietly(id, attempt); // A retry of this request may have led to the commit.
             throw e.code() == MAX_TIME_MS_EXPIRED ? late() : e;
         }
         try (View view = parts.views().open()) {

@@ -2,6 +2,7 @@ package io.ostraka.acceptance.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
@@ -222,14 +223,7 @@ class LatePreparationTest {
             try (MongoClient client = cluster.client()) {
                 Admin admin = new Admin(client);
                 MongoCollection<Document> things = client.getDatabase("late").getCollection("things");
-                admin.run("{shardCollection: 'late.things', key: {k: 1}}");
-                admin.run("{reshardCollection: 'late.things', key: {_id: 'hashed'}, reversible: true}");
-                UUID revert = admin.config("collections")
-                        .find(new Document("_id", "late.things"), BsonDocument.class)
-                        .first()
-                        .getDocument("reshardingFields")
-                        .getBinary("reshardingUUID")
-                        .asUuid();
+                UUID revert = reshardReversibly(admin);
                 for (BsonDocument step : List.of(
                         new ReshardBlockRequest(revert, 100, 600_000).toBson(),
                         new ReshardDecideRequest(revert, 100).toBson())) {
@@ -247,6 +241,53 @@ class LatePreparationTest {
                 assertThat(things.find()).contains(FIRST);
             }
         }
+    }
+
+    /** A block request can time out after its retry has succeeded and the coordinator has decided to commit. */
+    @Test
+    void aTimedOutBlockRequestKeepsACommittingDonorBlocked(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            String shard = cluster.members("a").getFirst();
+            try (MongoClient client = cluster.client();
+                    ClientSession session = client.startSession()) {
+                MongoCollection<Document> things = client.getDatabase("late").getCollection("things");
+                UUID revert = reshardReversibly(new Admin(client));
+                session.startTransaction();
+                things.insertOne(session, FIRST); // Keeps the block request waiting.
+                boolean decided = false;
+                for (int attempt = 100; attempt < 130 && !decided; attempt++) {
+                    String request = new ReshardBlockRequest(revert, attempt, 500)
+                            .toBson()
+                            .toJson();
+                    CompletableFuture<RawDocument> block = CompletableFuture.supplyAsync(
+                            () -> ask(cluster, shard, request), Thread::startVirtualThread);
+                    while (!decided && !block.isDone()) {
+                        String decide = new ReshardDecideRequest(revert, attempt)
+                                .toBson()
+                                .toJson();
+                        decided = catchThrowable(() -> ask(cluster, shard, decide)) == null;
+                    }
+                    assertThatThrownBy(block::join).hasMessageContaining("timed out");
+                }
+                assertThat(decided).isTrue();
+                assertThatThrownBy(() ->
+                                things.withTimeout(300, TimeUnit.MILLISECONDS).insertOne(new Document()))
+                        .isInstanceOf(MongoException.class);
+            }
+        }
+    }
+
+    /** Returns the ID of the pending revert. */
+    private static UUID reshardReversibly(Admin admin) {
+        admin.run("{shardCollection: 'late.things', key: {k: 1}}");
+        admin.run("{reshardCollection: 'late.things', key: {_id: 'hashed'}, reversible: true}");
+        return admin.config("collections")
+                .find(new Document("_id", "late.things"), BsonDocument.class)
+                .first()
+                .getDocument("reshardingFields")
+                .getBinary("reshardingUUID")
+                .asUuid();
     }
 
     private static Document planOfAll(Document row, String from, String to) {
