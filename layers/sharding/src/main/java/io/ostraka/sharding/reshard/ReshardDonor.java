@@ -333,6 +333,23 @@ final class ReshardDonor implements AutoCloseable {
         }
     }
 
+    /** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
+    void dropReplaced(ReshardPlan plan, Operation operation) {
+        if (parts.views().catalog().find(plan.uuid()).isEmpty()) {
+            return;
+        }
+        // Refresh first, so that a stale router is redirected instead of finding no collection.
+        var _ = parts.refresher().refresh(plan.namespace(), operation);
+        new AtomicWrite(parts.writes()).run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
+            evaluation
+                    .view()
+                    .find(plan.namespace())
+                    .filter(entry -> entry.uuid().equals(plan.uuid()))
+                    .ifPresent(entry -> evaluation.drop(entry.namespace()));
+            return null;
+        });
+    }
+
     /** Deletes the operation's state and unblocks writes. */
     void forget(ReshardPlan plan, Operation operation) {
         Optional<BsonDocument> stored;

@@ -239,6 +239,9 @@ public final class Resharder implements AutoCloseable {
 
     private BsonDocument forget(ReshardForgetRequest request, Operation operation) {
         recipient.forget(request.plan(), request.committed(), operation);
+        if (request.committed()) {
+            donor.dropReplaced(request.plan(), operation);
+        }
         donor.forget(request.plan(), operation);
         closeVerifier(request.plan());
         return new BsonDocument();

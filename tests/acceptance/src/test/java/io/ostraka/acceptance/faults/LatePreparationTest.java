@@ -278,6 +278,27 @@ class LatePreparationTest {
         }
     }
 
+    @Test
+    void aFormerOwnerReceivesChunksAfterAResharding(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client()) {
+                Admin admin = new Admin(client);
+                MongoCollection<Document> things = client.getDatabase("late").getCollection("things");
+                admin.run("{enableSharding: 'late', primaryShard: 'a'}");
+                admin.run("{shardCollection: 'late.things', key: {k: 1}}");
+                things.insertOne(FIRST);
+                admin.run("{moveChunk: 'late.things', find: {k: 1}, to: 'b'}");
+                admin.run(
+                        "{reshardCollection: 'late.things', key: {_id: 1}, numInitialChunks: 1, shardDistribution: [{shard: 'b'}]}");
+                assertThat(client.getDatabase("late").listCollectionNames()).containsExactly("things");
+                admin.run("{moveChunk: 'late.things', find: {_id: 1}, to: 'a'}");
+                assertThat(things.find()).containsExactly(FIRST);
+            }
+        }
+    }
+
     /** Returns the ID of the pending revert. */
     private static UUID reshardReversibly(Admin admin) {
         admin.run("{shardCollection: 'late.things', key: {k: 1}}");
