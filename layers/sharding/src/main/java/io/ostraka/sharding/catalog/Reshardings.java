@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_RESHARD_COLLECTION;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
@@ -198,6 +199,10 @@ public final class Reshardings {
             if (row(plan).isEmpty()) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Collection '%s' was dropped or recreated while it was resharded", plan.namespace());
+            }
+            if (asked(plan) == Ask.ABORT) {
+                throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
+                        "The %s of '%s' was aborted", plan.purpose().word(), plan.namespace());
             }
             CollectionPlacement old = catalog.require(plan.namespace());
             old.rows().stream()
