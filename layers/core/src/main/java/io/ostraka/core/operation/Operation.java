@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -193,6 +194,7 @@ public final class Operation {
     private final OperationWrites writes;
     private final KillSignal mark;
     private final TimeSlice slice;
+    private final AtomicReference<QueryTime> queryTime;
     private final RequestMemory memory = RequestMemory.current();
     private final OperationStats examined;
 
@@ -238,7 +240,8 @@ public final class Operation {
                 new KillSignal(killed),
                 writes,
                 new OperationStats(),
-                new TimeSlice(deadline.clock(), startedNanos));
+                new TimeSlice(deadline.clock(), startedNanos),
+                new AtomicReference<>());
     }
 
     private Operation(
@@ -252,7 +255,9 @@ public final class Operation {
             KillSignal mark,
             OperationWrites writes,
             OperationStats examined,
-            TimeSlice slice) {
+            TimeSlice slice,
+            AtomicReference<QueryTime> queryTime) {
+        this.queryTime = queryTime;
         this.writes = writes;
         this.examined = examined;
         this.id = id;
@@ -268,7 +273,8 @@ public final class Operation {
 
     /** Creates a nested command, such as a pipeline's write, that shares this operation's kill signal and deadline. */
     public Operation part(String name, RawDocument body, Options ofPart) {
-        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined, slice);
+        return new Operation(
+                id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined, slice, queryTime);
     }
 
     /** Returns a copy without a deadline, for commands whose {@code maxTimeMS} is an await time. */
@@ -284,12 +290,15 @@ public final class Operation {
                 mark,
                 writes,
                 examined,
-                slice);
+                slice,
+                queryTime);
     }
 
     /** Returns a copy with its own kill signal, for a request that can be cancelled alone. */
     public Operation cancellable() {
-        return new Operation(id, client, command, request, options, deadline, startedNanos);
+        Operation copy = new Operation(id, client, command, request, options, deadline, startedNanos);
+        copy.queryTime.set(queryTime.get());
+        return copy;
     }
 
     /** Creates a subtask that shares the kill signal and has its own deadline. */
@@ -305,7 +314,8 @@ public final class Operation {
                 mark,
                 new OperationWrites(),
                 new OperationStats(),
-                new TimeSlice(until.clock(), until.clock().nanos()));
+                new TimeSlice(until.clock(), until.clock().nanos()),
+                new AtomicReference<>());
     }
 
     /** The memory reserved by the request on whose thread this operation was created. */
@@ -511,5 +521,14 @@ public final class Operation {
     /** Lets the next long operation run. */
     void releaseCpu() {
         slice.release();
+    }
+
+    /** Fixes the time of this operation and its parts, unless it is already fixed. Returns the time in effect. */
+    public QueryTime fixQueryTime(QueryTime proposed) {
+        return queryTime.updateAndGet(fixed -> fixed != null ? fixed : proposed);
+    }
+
+    public Optional<QueryTime> queryTime() {
+        return Optional.ofNullable(queryTime.get());
     }
 }

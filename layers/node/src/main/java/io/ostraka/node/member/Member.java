@@ -10,6 +10,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.HistoryLimits;
@@ -606,9 +607,12 @@ public final class Member implements AutoCloseable {
 
     /** What a query may know of the world, for an operation. */
     public RunContext context(RunContext.Interruption interruption) {
+        QueryTime now = interruption
+                .queryTime()
+                .orElseGet(() -> new QueryTime(settings.clock().wallMillis(), clock.clusterTime()));
         return new RunContext(
-                        settings.clock().wallMillis(),
-                        new BsonTimestamp(clock.clusterTime().getValue()),
+                        now.nowMillis(),
+                        now.clusterTime(),
                         interruption,
                         settings.ids()::random, // asked by few queries, and a seed of its own costs as much as a read
                         parameters.limits())

@@ -1,6 +1,8 @@
 package io.ostraka.query.run;
 
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.collation.Collation;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -112,6 +114,11 @@ public record RunContext(
         /** The roles of the user whose operation this is. Background work has none. */
         default BsonArray userRoles() {
             return new BsonArray();
+        }
+
+        /** The time that a router has fixed for the query. */
+        default Optional<QueryTime> queryTime() {
+            return Optional.empty();
         }
     }
 }

@@ -9,17 +9,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.query.pipeline.KeyJoins;
 import io.ostraka.query.pipeline.Pipeline;
-import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Lets shards run joins: a primary shard those of unsharded collections, and all shards those on a common shard key. */
@@ -78,25 +73,7 @@ final class ColocatedJoins {
                         .filter(foreign -> join.matches(local.key(), foreign.key())
                                 && services.cache().isAligned(local, foreign))
                         .isPresent());
-        if (joins.stages() == 0) {
-            return Optional.empty();
-        }
-        Pipeline.Split split = joins.split(pipeline);
-        List<Stage> fromFirstJoin = split.shards().stages().stream()
-                .dropWhile(stage -> !(stage instanceof Stage.Lookup))
-                .toList();
-        return readsClock(Stage.toBson(fromFirstJoin)) ? Optional.empty() : unlessRefused(() -> onShards.apply(split));
-    }
-
-    /** Each shard reads its own clock, whereas the router gives all documents the same time. */
-    private static boolean readsClock(BsonValue value) {
-        return switch (value) {
-            case BsonDocument document -> document.values().stream().anyMatch(ColocatedJoins::readsClock);
-            case BsonArray array -> array.stream().anyMatch(ColocatedJoins::readsClock);
-            case BsonString text ->
-                text.getValue().equals("$$NOW") || text.getValue().equals("$$CLUSTER_TIME");
-            default -> false;
-        };
+        return joins.stages() == 0 ? Optional.empty() : unlessRefused(() -> onShards.apply(joins.split(pipeline)));
     }
 
     private static boolean isPlain(Routing routing) {

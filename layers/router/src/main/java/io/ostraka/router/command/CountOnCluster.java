@@ -63,6 +63,7 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
     }
 
     private long ofCollection(CountRequest request, Operation operation) {
+        var _ = services.queryTime(operation);
         Filter filter = FilterParser.parse(request.query());
         return services.retry()
                 .run(

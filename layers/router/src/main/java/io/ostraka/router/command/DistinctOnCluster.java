@@ -60,6 +60,7 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     }
 
     private RawDocument ofCollection(DistinctRequest request, Operation operation) {
+        var _ = services.queryTime(operation);
         Filter filter = FilterParser.parse(request.query());
         return services.retry()
                 .run(

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -52,8 +53,8 @@ public record ClusterServices(
 
     /** What a query that runs here may know. */
     public RunContext context(Operation operation) {
-        return new RunContext(
-                        clock.wallMillis(), time.clusterTime(), operation::checkAlive, random, QueryLimits.DEFAULT)
+        QueryTime now = queryTime(operation);
+        return new RunContext(now.nowMillis(), now.clusterTime(), operation::checkAlive, random, QueryLimits.DEFAULT)
                 .with(spill)
                 .withUserRoles(operation.client().user()::roleArray);
     }
@@ -99,5 +100,10 @@ public record ClusterServices(
                 ids,
                 random,
                 spill);
+    }
+
+    /** Returns the time that the operation has on this router and on its shards. The first call fixes it. */
+    public QueryTime queryTime(Operation operation) {
+        return operation.fixQueryTime(new QueryTime(clock.wallMillis(), time.clusterTime()));
     }
 }

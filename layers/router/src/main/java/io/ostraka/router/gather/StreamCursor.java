@@ -4,6 +4,7 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.run.DocumentStream;
 import java.util.HashSet;
 import java.util.Optional;
@@ -21,17 +22,20 @@ public final class StreamCursor implements OpenCursor {
         private volatile Operation operation;
 
         private final Operation.Options opened;
+        private final Optional<QueryTime> queryTime;
         private final Set<MergedCursor> sources = new HashSet<>();
         private volatile Optional<BsonTimestamp> snapshot = Optional.empty();
 
         public Current(Operation opener) {
             operation = opener;
             opened = opener.options();
+            queryTime = opener.queryTime();
         }
 
         /** Returns the current operation with the opener's read concern, which a {@code getMore} does not repeat. */
         public Operation forJoin() {
             Operation now = operation;
+            queryTime.ifPresent(now::fixQueryTime);
             return opened.readConcern()
                     .filter(_ -> !now.isInTransaction())
                     .map(concern ->

@@ -12,6 +12,7 @@ import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -143,7 +144,7 @@ public final class ClusterClient implements AutoCloseable {
             return Optional.empty();
         }
         operation.checkAlive();
-        return sendExclusively(peer(address), body(database, command, operation), Map.of(), operation)
+        return sendExclusively(peer(address), body(database, command, Map.of(), operation), Map.of(), operation)
                 .map(request -> new StartedCommand(
                         address,
                         request,
@@ -192,7 +193,7 @@ public final class ClusterClient implements AutoCloseable {
             Operation operation) {
         operation.checkAlive();
         Peer peer = peer(address);
-        RawDocument body = body(database, command, operation);
+        RawDocument body = body(database, command, sequences, operation);
         Optional<ExclusiveRequest> exclusive = sendExclusively(peer, body, sequences, operation);
         try {
             return exclusive.isPresent()
@@ -207,9 +208,11 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    private RawDocument body(String database, RawDocument command, Operation operation) {
+    private RawDocument body(
+            String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+        Optional<QueryTime> queryTime = operation.queryTime().filter(_ -> QueryTime.isNamedIn(command, sequences));
         return dressed(
-                database, command, operation.deadline(), operation.client().user());
+                database, command, operation.deadline(), operation.client().user(), queryTime);
     }
 
     /**
@@ -264,7 +267,7 @@ public final class ClusterClient implements AutoCloseable {
         Deadline never = Deadline.never(parts.clock());
         return new OrderedConnection(
                 PeerConnection.connect(address, parts, readers, never, true),
-                command -> dressed("admin", command, never, User.CLUSTER));
+                command -> dressed("admin", command, never, User.CLUSTER, Optional.empty()));
     }
 
     /** Closes the cursor of a reply that will not be used. */
@@ -297,12 +300,14 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Adds what every request between our processes carries. */
-    private RawDocument dressed(String database, RawDocument command, Deadline deadline, User user) {
+    private RawDocument dressed(
+            String database, RawDocument command, Deadline deadline, User user, Optional<QueryTime> queryTime) {
         RawBuilder all = new RawBuilder(command.size() + 160)
                 .elements(command)
                 .put("$db", database)
                 .openDocument("$ostraka")
                 .put("v", ClusterProtocol.VERSION);
+        queryTime.ifPresent(fixed -> fixed.putInto(all));
         if (!replicaSet.isEmpty()) {
             all.put(ClusterProtocol.REPLICA_SET, replicaSet);
         }

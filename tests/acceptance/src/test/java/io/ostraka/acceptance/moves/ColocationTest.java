@@ -94,22 +94,6 @@ class ColocationTest {
     }
 
     @Test
-    void stagesAfterAJoinSeeOneTime() {
-        shardByRange();
-        run(LINES);
-        for (String time : List.of("$$NOW", "$$CLUSTER_TIME")) {
-            AggregateIterable<Document> times = shop.getCollection("orders")
-                    .aggregate(List.of(JOIN.getFirst(), new Document("$group", new Document("_id", time))));
-            assertThat(times).hasSize(1);
-            assertThat(times.explain()
-                            .get("splitPipeline", Document.class)
-                            .get("shardsPart")
-                            .toString())
-                    .doesNotContain(time);
-        }
-    }
-
-    @Test
     void aJoinedDocumentCanExceedTheSizeOfAReply() {
         shardByRange();
         run(LINES);

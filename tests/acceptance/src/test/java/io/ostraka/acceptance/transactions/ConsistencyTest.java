@@ -19,12 +19,14 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,6 +161,30 @@ class ConsistencyTest {
         writers.forEach(CompletableFuture::join);
         data.admin("{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
         new StreamPrefix(this::run, "things").check(start, 1);
+    }
+
+    @Test
+    void allShardsOfAQuerySeeOneTime() {
+        cluster.skew("shard1", Duration.ofSeconds(-30));
+        for (String time : List.of("$$NOW", "$$CLUSTER_TIME")) {
+            Document set = new Document("$set", new Document("t", time));
+            Document join = new Document(
+                    "$lookup",
+                    new Document("from", "things")
+                            .append("pipeline", List.of(set))
+                            .append("as", "all"));
+            assertThat(things.aggregate(List.of(
+                                    set,
+                                    join,
+                                    Document.parse(
+                                            "{$project: {_id: 0, t: {$setUnion: [['$t', '" + time + "'], '$all.t']}}}"),
+                                    Document.parse("{$unwind: '$t'}")))
+                            .batchSize(0)
+                            .into(new HashSet<>()))
+                    .hasSize(1);
+            things.updateMany(new Document(), List.of(set));
+            assertThat(things.distinct("t", BsonValue.class)).hasSize(1);
+        }
     }
 
     private void write(Random random) {

@@ -5,11 +5,13 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonArray;
 
 /**
@@ -28,6 +30,11 @@ public final class DocumentCursor implements OpenCursor {
         @Override
         public BsonArray userRoles() {
             return operation.client().user().roleArray();
+        }
+
+        @Override
+        public Optional<QueryTime> queryTime() {
+            return QueryTime.sentWith(operation);
         }
 
         /** Attaches the stream to the next operation. */
