@@ -16,6 +16,7 @@ import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
@@ -58,6 +59,7 @@ public final class ShardGuard implements PlacementGuard {
     private static final long EXPIRE_MILLIS = 60_000;
 
     private final boolean ofConfigServer;
+    private final AbsentCollections absent = new AbsentCollections();
     private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
             ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
@@ -237,6 +239,29 @@ public final class ShardGuard implements PlacementGuard {
         if (!received.agreesWith(mine)) {
             throw stale(namespace, received, mine);
         }
+        if (mine.generation().isUntracked()) {
+            checkNotMovedAway(operation, namespace);
+        }
+    }
+
+    /** A secondary or a new primary has no cached placement, so only the config servers know whether a missing collection exists. */
+    private void checkNotMovedAway(Operation operation, Namespace namespace) {
+        Catalog catalog = parts().views().catalog();
+        if (catalog.find(namespace).isPresent()
+                || parts().refresher().known(namespace).isPresent()
+                || absent.contains(catalog, namespace)) {
+            return;
+        }
+        parts().identity().get().ifPresent(identity -> {
+            BsonDocument reply =
+                    parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
+            Optional<RoutingTable> table =
+                    KnownPlacement.of(namespace, reply, Optional.empty()).table();
+            if (table.isPresent()) {
+                throw stale(namespace, PlacementVersion.UNTRACKED, table.get().versionOf(identity.shard()));
+            }
+            absent.add(catalog, namespace);
+        });
     }
 
     /** Whether the sender may know more than this shard. */
