@@ -99,6 +99,15 @@ public final class Reshardings {
         return catalog.collection(plan.namespace()).filter(row -> of(row).equals(Optional.of(plan.id())));
     }
 
+    /** Returns whether an operation has ended without a commit and the shards are still dropping its copy. */
+    public boolean isAborting(BsonDocument coordinatorId, ReshardPlan.Purpose purpose) {
+        return catalog.store()
+                .get(ShapeChanges.COORDINATORS, coordinatorId)
+                .filter(stored -> !stored.getDocument("error").isEmpty()
+                        && ReshardPlan.of(stored.getDocument("plan")).purpose() == purpose)
+                .isPresent();
+    }
+
     /** Whether a resharding has begun and neither been committed nor ended. */
     public boolean isOpen(ReshardPlan plan) {
         return row(plan).isPresent();

@@ -45,9 +45,15 @@ public final class ClusterByHand implements AutoCloseable {
         this.folder = folder;
         this.balancer = balancer;
         this.orphanDelayMillis = orphanDelayMillis;
-        List<String> config = set(MemberProcess.Kind.CONFIG, CONFIG, configServers);
-        routers.add(
-                RouterProcess.start(InProcess.settings(0, Optional.empty()), CONFIG + "/" + String.join(",", config)));
+        var _ = set(MemberProcess.Kind.CONFIG, CONFIG, configServers);
+        var _ = startRouter();
+    }
+
+    /** Starts another router and returns its address. */
+    public String startRouter() {
+        routers.add(RouterProcess.start(
+                InProcess.settings(0, Optional.empty()), CONFIG + "/" + String.join(",", members(CONFIG))));
+        return routers.getLast().address();
     }
 
     /** So many members that wait for a set to be initiated. @return their addresses */

@@ -170,6 +170,12 @@ public final class ReshardingOperations {
                         "The resharding of '%s' has committed and is reversible. Run revertReshardCollection or finalizeReshardCollection.",
                         namespace);
             }
+            if (services.reshardings().isAborting(id(namespace), purpose)) {
+                if (ask == Reshardings.Ask.ABORT) {
+                    return;
+                }
+                throw none;
+            }
             boolean marked = services.catalog()
                     .collection(namespace)
                     .filter(Reshardings::isMarked)
