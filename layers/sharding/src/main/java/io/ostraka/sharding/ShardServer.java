@@ -92,6 +92,8 @@ public final class ShardServer implements AutoCloseable {
     /** What its jobs are part of; dead where it does not lead. */
     private volatile Operation duty;
 
+    private volatile boolean primary;
+
     private final ShardStatistics statistics;
 
     public ShardServer(Parts parts) {
@@ -171,7 +173,14 @@ public final class ShardServer implements AutoCloseable {
         member.keepOplogFrom(this::followedFrom);
         parts.guard()
                 .open(new ShardGuard.Parts(
-                        member.views(), refresher, config, this::identity, splitter, parts.counters(), load));
+                        member.views(),
+                        refresher,
+                        config,
+                        this::identity,
+                        splitter,
+                        parts.counters(),
+                        load,
+                        () -> primary));
         statistics =
                 new ShardStatistics(config, refresher, parts.guard(), deleter, parts.counters(), parts.refreshes());
     }
@@ -213,6 +222,7 @@ public final class ShardServer implements AutoCloseable {
     /** Begins the background work, on the primary. */
     public void start(Leadership leadership) {
         duty = member.during(leadership);
+        primary = true;
         deleter.start();
         splitter.start();
         resharder.start();

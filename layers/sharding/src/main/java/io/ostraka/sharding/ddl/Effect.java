@@ -78,6 +78,9 @@ public sealed interface Effect {
     /** A call before the commit. An abort ends its wait for an unavailable shard. */
     record AbortableCall(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
 
+    /** A call that fails with ReshardingCriticalSectionTimeout if a shard is unavailable, because the others are blocked. */
+    record TimedCall(String step, long millis, Map<ShardId, BsonDocument> commands) implements Resharding {}
+
     /** Polls shards, then reads whether a user has requested a commit or an abort. */
     record WatchResharding(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
 

@@ -434,7 +434,12 @@ public final class ReshardCollection implements Coordinator {
                 abortable(call(
                         plan.recipients(),
                         new ReshardDrainRequest(plan.id(), attempt, blocked, blockMillis()).toBson()));
-            case DECIDE -> abortable(call(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson()));
+            case DECIDE ->
+                new Effect.TimedCall(
+                        step(),
+                        MAX_BLOCK_MILLIS,
+                        call(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson())
+                                .commands());
             case COMPARE -> new Effect.FindDifferences(step(), plan, participants(), unblock());
             case COMMIT ->
                 new Effect.CommitResharding(

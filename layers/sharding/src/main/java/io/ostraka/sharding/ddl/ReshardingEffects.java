@@ -45,6 +45,8 @@ final class ReshardingEffects {
                         step, plan, commands, replies -> new Event.Watched(step, replies, catalog.asked(plan)));
             case Effect.AbortableCall(var step, var plan, var commands) ->
                 callUnlessAborted(step, plan, commands, replies -> new Event.Replied(step, replies));
+            case Effect.TimedCall(var step, var millis, var commands) ->
+                new Event.Replied(step, callWithin(millis, commands));
             case Effect.CallWhileRetained(var step, var revert, var commands) ->
                 new Event.Replied(step, callWhileRetained(revert, commands));
             case Effect.Retain retain -> new Event.Watched(retain.step(), Map.of(), retain(retain));
@@ -74,6 +76,24 @@ final class ReshardingEffects {
             }
             return new Event.Watched(step, Map.of(), Reshardings.Ask.ABORT);
         }
+    }
+
+    private Map<ShardId, BsonDocument> callWithin(long millis, Map<ShardId, BsonDocument> commands) {
+        Map<ShardId, BsonDocument> replies = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] calls = commands.entrySet().stream()
+                .map(call -> steps.callOnce(call.getKey(), call.getValue())
+                        .thenAccept(reply -> replies.put(call.getKey(), reply))
+                        .exceptionally(error -> {
+                            LOG.debug("Shard {} failed in the critical section", call.getKey(), error);
+                            return null;
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        steps.await(CompletableFuture.allOf(calls), millis);
+        if (replies.size() < commands.size()) {
+            throw ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                    "A donor did not confirm the resharding critical section");
+        }
+        return replies;
     }
 
     private Map<ShardId, BsonDocument> callWhileRetained(ReshardPlan revert, Map<ShardId, BsonDocument> commands) {

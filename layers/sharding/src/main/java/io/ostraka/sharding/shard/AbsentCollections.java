@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the namespaces that exist neither on this member nor on the config servers. An entry is valid until the member's
- * catalog changes, because a collection gets its name on its database's primary shard. Thread-safe.
+ * Caches the namespaces that exist neither on this member nor on the config servers. Entries expire when the member's
+ * catalog changes. Thread-safe.
  */
 @NullMarked
 final class AbsentCollections {
@@ -20,6 +20,10 @@ final class AbsentCollections {
 
     synchronized boolean contains(Catalog catalog, Namespace namespace) {
         return catalog.equals(validFor) && namespaces.contains(namespace);
+    }
+
+    synchronized void remove(Namespace namespace) {
+        namespaces.remove(namespace);
     }
 
     /** Adds an entry. The caller must have read {@code catalog} before its request to the config servers. */

@@ -9,6 +9,7 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -51,15 +53,19 @@ public final class ShardGuard implements PlacementGuard {
             Supplier<Optional<ShardIdentity>> identity,
             Splitter splitter,
             ShardCounters counters,
-            ClientLoad load) {}
+            ClientLoad load,
+            BooleanSupplier isPrimary) {}
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
     /** The next TTL pass deletes what is left after this time. */
     private static final long EXPIRE_MILLIS = 60_000;
 
+    /** Limits the delay of a secondary read of a nonexistent collection while the config servers are down. */
+    private static final long RECHECK_TIMEOUT_MILLIS = 1_000;
+
     private final boolean ofConfigServer;
-    private final AbsentCollections absent = new AbsentCollections();
+    private volatile AbsentCollections absent = new AbsentCollections();
     private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
             ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
@@ -92,6 +98,7 @@ public final class ShardGuard implements PlacementGuard {
     public void open(Parts opened) {
         change(() -> {
             parts = opened;
+            absent = new AbsentCollections();
             databases.clear();
             closed.clear();
         });
@@ -175,6 +182,12 @@ public final class ShardGuard implements PlacementGuard {
         if (!decided || !received.agreesWith(mine)) {
             throw stale(namespace, received, mine);
         }
+        if (collection.isEmpty()
+                && mine.generation().isUntracked()
+                && !parts().isPrimary().getAsBoolean()) {
+            // The secondary may have applied a move while the read waited for its read concern.
+            checkNotMovedAway(operation, namespace, /* recheck= */ false);
+        }
     }
 
     @Override
@@ -240,28 +253,69 @@ public final class ShardGuard implements PlacementGuard {
             throw stale(namespace, received, mine);
         }
         if (mine.generation().isUntracked()) {
-            checkNotMovedAway(operation, namespace);
+            checkNotMovedAway(operation, namespace, !parts().isPrimary().getAsBoolean());
         }
     }
 
-    /** A secondary or a new primary has no cached placement, so only the config servers know whether a missing collection exists. */
-    private void checkNotMovedAway(Operation operation, Namespace namespace) {
+    /**
+     * Asks the config servers whether a collection that is missing here exists on another shard.
+     *
+     * @param recheck whether to distrust the cache. DDL operations notify only primaries, and may write nothing on this shard.
+     */
+    private void checkNotMovedAway(Operation operation, Namespace namespace, boolean recheck) {
         Catalog catalog = parts().views().catalog();
-        if (catalog.find(namespace).isPresent()
-                || parts().refresher().known(namespace).isPresent()
-                || absent.contains(catalog, namespace)) {
+        if (catalog.find(namespace).isPresent()) {
             return;
         }
-        parts().identity().get().ifPresent(identity -> {
-            BsonDocument reply =
-                    parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
-            Optional<RoutingTable> table =
-                    KnownPlacement.of(namespace, reply, Optional.empty()).table();
-            if (table.isPresent()) {
-                throw stale(namespace, PlacementVersion.UNTRACKED, table.get().versionOf(identity.shard()));
+        AbsentCollections cache = absent;
+        boolean primary = parts().isPrimary().getAsBoolean();
+        boolean cached = cache.contains(catalog, namespace)
+                || (primary && parts().refresher().known(namespace).isPresent());
+        Optional<ShardIdentity> identity = parts().identity().get();
+        if (identity.isEmpty() || (cached && !recheck)) {
+            return;
+        }
+        boolean causal = operation
+                .options()
+                .readConcern()
+                .map(concern -> concern.get("afterClusterTime"))
+                .isPresent();
+        BsonDocument request = new GetRoutingRequest(namespace, Optional.empty()).toBson();
+        Optional<BsonDocument> reply = cached && !causal
+                ? askIfReachable(request, operation)
+                : Optional.of(parts().config().ask(request, operation));
+        if (reply.isEmpty()) {
+            return;
+        }
+        Optional<RoutingTable> table =
+                KnownPlacement.of(namespace, reply.get(), Optional.empty()).table();
+        if (table.isPresent()) {
+            cache.remove(namespace);
+            throw stale(
+                    namespace,
+                    PlacementVersion.UNTRACKED,
+                    table.get().versionOf(identity.get().shard()));
+        }
+        if (!primary) {
+            operation
+                    .options()
+                    .databaseVersion()
+                    .ifPresent(sent -> refreshDatabase(operation, namespace.database(), sent.toBson()));
+        }
+        cache.add(catalog, namespace);
+    }
+
+    private Optional<BsonDocument> askIfReachable(BsonDocument request, Operation operation) {
+        try {
+            return Optional.of(
+                    parts().config().call(request, operation.deadline().atMost(RECHECK_TIMEOUT_MILLIS)));
+        } catch (CommandException e) {
+            operation.checkAlive();
+            if (e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw e;
             }
-            absent.add(catalog, namespace);
-        });
+            return Optional.empty();
+        }
     }
 
     /** Whether the sender may know more than this shard. */
@@ -315,9 +369,12 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     private void checkDatabase(Operation operation, String database, BsonDocument received) {
-        if (received.equals(databases.get(database))) {
-            return;
+        if (!received.equals(databases.get(database))) {
+            refreshDatabase(operation, database, received);
         }
+    }
+
+    private void refreshDatabase(Operation operation, String database, BsonDocument received) {
         long before = forgotten();
         BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, false).toBson(), operation);
         BsonDocument row = reply.getDocument("database", new BsonDocument());

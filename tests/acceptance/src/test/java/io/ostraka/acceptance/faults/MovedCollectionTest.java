@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadPreference;
 import com.mongodb.WriteConcern;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -16,6 +17,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +67,68 @@ class MovedCollectionTest {
 
     @Test
     @Tag("long")
+    void secondariesDetectPlacementChangesAfterAnEarlierCheck(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 2);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient other = MongoClients.create(
+                            "mongodb://" + cluster.startRouter() + "/?readPreference=secondaryPreferred");
+                    MongoClient primary =
+                            ClusterByHand.direct(cluster.members("a").getFirst());
+                    MongoClient secondary =
+                            ClusterByHand.direct(cluster.members("a").getLast());
+                    ClientSession session = other.startSession()) {
+                Admin admin = new Admin(client);
+                for (String name : List.of("renamed", "moved", "lagging")) {
+                    admin.run(new Document("enableSharding", name).append("primaryShard", "a"));
+                    MongoCollection<Document> collection =
+                            other.getDatabase(name).getCollection("c");
+                    collection.insertOne(session, FIRST);
+                    assertThat(collection.find(session)).containsExactly(FIRST);
+                }
+                admin.run("{moveCollection: 'renamed.c', toShard: 'b'}");
+                admin.run("{movePrimary: 'moved', to: 'b'}");
+                Awaiting.await(() ->
+                        secondary.getDatabase("moved").listCollectionNames().first() == null);
+                assertThat(other.getDatabase("moved").getCollection("c").find()).containsExactly(FIRST);
+
+                MongoCollection<Document> target = other.getDatabase("renamed").getCollection("target");
+                assertThat(target.find()).isEmpty();
+                admin.run("{renameCollection: 'renamed.c', to: 'renamed.target', dropTarget: true}");
+                assertThat(target.find()).containsExactly(FIRST);
+
+                removeLastVote(primary);
+                MongoDatabase lagging = other.getDatabase("lagging");
+                new Admin(secondary).run("{fsync: 1, lock: true}");
+                admin.run("{moveCollection: 'lagging.c', toShard: 'b'}");
+                lagging.getCollection("later").insertOne(session, FIRST);
+                CompletableFuture<Long> count = CompletableFuture.supplyAsync(
+                        () -> lagging.getCollection("c").countDocuments(session));
+                Awaiting.await(() -> !new Admin(secondary)
+                        .run("{currentOp: 1, 'command.aggregate': 'c'}")
+                        .getList("inprog", Document.class)
+                        .isEmpty());
+                new Admin(secondary).run("{fsyncUnlock: 1}");
+                assertThat(count.join()).isEqualTo(1);
+
+                assertThat(lagging.getCollection("missing").find()).isEmpty();
+                cluster.stopConfigServers();
+                assertThat(lagging.getCollection("missing").find()).isEmpty();
+            }
+        }
+    }
+
+    private static void removeLastVote(MongoClient primary) {
+        Admin admin = new Admin(primary);
+        Document config = admin.run("{replSetGetConfig: 1}").get("config", Document.class);
+        config.getList("members", Document.class).getLast().append("votes", 0).append("priority", 0);
+        config.put("version", config.get("version", Number.class).intValue() + 1);
+        admin.run(new Document("replSetReconfig", config));
+    }
+
+    @Test
+    @Tag("long")
     void aRepeatedAbortWaitsForTheCleanup(@TempDir Path directory) {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
             cluster.shard("a", 1);
@@ -82,6 +146,35 @@ class MovedCollectionTest {
                 assertTimesOut(admin, abort);
                 awaitState(admin, "ABORT");
                 assertTimesOut(admin, abort);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDonorThatFailsBeforeTheCommitDoesNotBlockTheOthers(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient failing =
+                            ClusterByHand.direct(cluster.members("b").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+                admin.run("{split: 'd.c', middle: {_id: 5}}");
+                admin.run("{moveChunk: 'd.c', find: {_id: 5}, to: 'b'}");
+                new Admin(failing).run("""
+                        {configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {errorCode: 6, failInternalCommands: true,
+                         failCommands: ['_shardsvrReshardDecide', '_shardsvrReshardUnblock']}}""");
+                assertTimesOut(admin, "{unshardCollection: 'd.c', toShard: 'b', maxTimeMS: 2000}");
+                awaitState(admin, "UNBLOCK");
+                MongoCollection<Document> collection = client.getDatabase("d").getCollection("c");
+                collection.insertOne(FIRST);
+
+                new Admin(failing).run("{configureFailPoint: 'failCommand', mode: 'off'}");
+                Awaiting.await(() -> admin.config("coordinators").countDocuments() == 0);
+                assertThat(failing.getDatabase("d").getCollection("c").find()).containsExactly(FIRST);
             }
         }
     }
