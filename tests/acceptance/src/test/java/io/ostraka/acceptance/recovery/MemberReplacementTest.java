@@ -102,10 +102,12 @@ class MemberReplacementTest {
     void theNewestSurvivorContinuesAndTheLostMembersStayOut() {
         List<Node> nodes = start(5);
         nodes.get(4).close();
-        Node newest = nodes.get(3);
         data(nodes.getFirst().client()).withWriteConcern(new WriteConcern(4)).insertMany(documents(100, 110, 10));
         List<Node> lost = nodes.subList(0, 3);
+        // If it kept running, it could win an election while the others stop, and then send its log to the last member.
+        nodes.get(3).close();
         lost.forEach(Node::close);
+        Node newest = members.restart(nodes.get(3));
         Node behind = members.restart(nodes.get(4));
         assertThatThrownBy(() -> force(behind, List.of(behind))).hasMessageContaining("is still running");
         assertThatThrownBy(() -> force(behind, List.of(behind, newest))).hasMessageContaining("has the latest writes");
