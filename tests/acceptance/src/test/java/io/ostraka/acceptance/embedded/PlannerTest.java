@@ -218,7 +218,7 @@ class PlannerTest {
 
     @Test
     void anIndexReplacesACachedSortThatMayNotSpill() {
-        insert("wide", 1_020, i -> "k: " + i / 1_000 + ", p: '" + "x".repeat(i / 1_000 << 20) + "'");
+        insert("wide", 1_020, i -> "k: " + i / 1_000 + ", p: '" + "x".repeat((i / 1_000) << 20) + "'");
         String limit = "internalQueryMaxBlockingSortMemoryUsageBytes";
         MongoDatabase admin = client.getDatabase("admin");
         Object before = admin.runCommand(new Document("setParameter", 1).append(limit, 16 << 20))
