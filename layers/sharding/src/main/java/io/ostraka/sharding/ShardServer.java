@@ -180,7 +180,8 @@ public final class ShardServer implements AutoCloseable {
                         splitter,
                         parts.counters(),
                         load,
-                        () -> primary));
+                        () -> primary,
+                        member.set()::askForNoop));
         statistics =
                 new ShardStatistics(config, refresher, parts.guard(), deleter, parts.counters(), parts.refreshes());
     }

@@ -60,6 +60,7 @@ public enum NamespaceKind {
                     "collections",
                     "coordinators",
                     "databases",
+                    "departures",
                     "donations",
                     "loadMoves",
                     "mongos",

@@ -48,6 +48,18 @@ public interface PlacementGuard {
      */
     void checkImplicitCreate(Operation operation, Namespace namespace);
 
+    /**
+     * Checks that a collection which a snapshot lacks does not exist on another shard. It may wait, so the caller holds no lock.
+     *
+     * @param collection empty to check only the database, for a listing
+     * @return false if the snapshot may predate the collection's move to this shard, and the caller needs a new one
+     * @throws CommandException StaleConfig or StaleDbVersion if the collection or its database is elsewhere
+     */
+    default boolean confirmAbsent(
+            Operation operation, String database, Optional<String> collection, long snapshotTime) {
+        return true;
+    }
+
     /** Returns what this shard owned of a collection at a time according to the config servers, if it was tracked then. */
     default Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) {
         return Optional.empty();

@@ -68,7 +68,7 @@ final class ClusterListing {
 
     ClusterListing(ClusterServices services, OpenOnShards opener) {
         this.services = services;
-        this.listed = new ListedCollections(opener);
+        this.listed = new ListedCollections(opener, services.cache());
     }
 
     List<RawDocument> rows(BsonValue spec, String database, Operation operation) {

@@ -51,7 +51,8 @@ final class ListCommands {
         this.services = services;
         this.config = new ConfigPassage(services);
         this.listed = new ListedCollections(
-                new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock()));
+                new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock()),
+                services.cache());
     }
 
     List<Command<?>> all() {

@@ -2,15 +2,20 @@ package io.ostraka.router.command;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
+import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.DatabaseContents;
+import io.ostraka.router.routing.RoutingCache;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.bson.BsonArray;
@@ -30,8 +35,10 @@ final class ListedCollections {
                     "$not", new BsonDocument("$regex", new BsonString("^system\\.(resharding|globalIndex)\\."))));
 
     private final OpenOnShards opener;
+    private final RoutingCache cache;
 
-    ListedCollections(OpenOnShards opener) {
+    ListedCollections(OpenOnShards opener, RoutingCache cache) {
+        this.cache = cache;
         this.opener = opener;
     }
 
@@ -42,6 +49,22 @@ final class ListedCollections {
      * @param filter which ones are wanted
      */
     List<ShardCursor> open(
+            String name, DatabaseContents contents, RawDocument command, RawDocument filter, Operation operation) {
+        Optional<DatabaseContents> current = Optional.of(contents);
+        for (int attempt = 1; current.isPresent(); attempt++) {
+            try {
+                return openOnce(name, current.get(), command, filter, operation);
+            } catch (CommandException error) {
+                if (error.code() != ErrorCode.STALE_DB_VERSION || attempt == StaleRetry.ATTEMPTS) {
+                    throw error;
+                }
+                current = cache.contents(name, operation);
+            }
+        }
+        return List.of();
+    }
+
+    private List<ShardCursor> openOnce(
             String name, DatabaseContents contents, RawDocument command, RawDocument filter, Operation operation) {
         ShardId primary = contents.database().primary();
         Map<ShardId, BsonArray> elsewhere = new TreeMap<>();

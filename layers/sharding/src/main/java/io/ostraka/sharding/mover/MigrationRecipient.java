@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
@@ -103,7 +104,7 @@ final class MigrationRecipient extends CopyStream {
     void prepare() {
         var operation = parts.operation("receive");
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
-                Optional.of(request.plan.uuid()), request.options, request.indexes, Optional.empty());
+                Optional.of(request.plan.uuid()), request.options, request.indexes, initialOwnership(operation));
         boolean made =
                 new CollectionWriter(parts.writes().unseenWrites()).createAlike(namespace(), definition, operation);
         if (!made && !request.indexes.isEmpty()) {
@@ -140,6 +141,19 @@ final class MigrationRecipient extends CopyStream {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range was already received");
         }
         recount();
+    }
+
+    /** Without ownership, a new copy would pass for an empty untracked collection. */
+    private Optional<Ownership> initialOwnership(Operation operation) {
+        if (parts.views().catalog().find(namespace()).isPresent()) {
+            return Optional.empty();
+        }
+        return parts.refresher()
+                .refresh(namespace(), operation)
+                .table()
+                .map(table -> Ownership.of(
+                                table.key(), table.versionOf(request.plan.to()), table.rangesOf(request.plan.to()))
+                        .withGlobalIndexes(table.head().globalIndexes()));
     }
 
     private static boolean isOf(KnownPlacement placement, UUID collection) {

@@ -26,6 +26,7 @@ import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.ReshardingReplies.BlockReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
+import io.ostraka.sharding.shard.Departures;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -340,6 +341,7 @@ final class ReshardDonor implements AutoCloseable {
         }
         // Refresh first, so that a stale router is redirected instead of finding no collection.
         var _ = parts.refresher().refresh(plan.namespace(), operation);
+        Departures.record(new AtomicWrite(parts.writes()), plan.namespace().toString(), operation);
         new AtomicWrite(parts.writes()).run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
             evaluation
                     .view()

@@ -313,6 +313,9 @@ public final class PlacementCommands {
 
     private BsonDocument rename(RenameCollectionRequest request, Operation operation) {
         Namespace to = request.to();
+        if (!isHere(request.namespace(), request.uuid()) && !isHere(to, request.uuid())) {
+            Departures.record(atomicWrite, to.toString(), operation);
+        }
         if (isHere(request.namespace(), request.uuid())) {
             if (request.hold()) {
                 // Learning of the rename blocks the collection, and the block survives the new name.
@@ -358,6 +361,7 @@ public final class PlacementCommands {
             refresher.forget(entry.namespace());
         }
         guard.forget(database);
+        Departures.record(atomicWrite, database, operation);
         int ignored = writer(request.unseen()).dropDatabase(database, operation);
         if (!request.unseen()) {
             collectionWriter.databaseDropped(database, operation);
@@ -370,6 +374,7 @@ public final class PlacementCommands {
             guard.leave(request.database(), request.version().get());
         } else {
             guard.forget(request.database());
+            Departures.record(atomicWrite, request.database(), operation);
         }
         collectionWriter.awaitCreations(request.database(), operation);
         return new BsonDocument();
@@ -430,6 +435,7 @@ public final class PlacementCommands {
      * @return false if it is still here
      */
     private boolean dropUnused(Namespace namespace, UUID uuid, boolean prepared, Operation operation) {
+        Departures.record(atomicWrite, namespace.toString(), operation);
         return atomicWrite.run(List.of(namespace), List.of(), operation, evaluation -> {
             Optional<CollectionEntry> found = evaluation
                     .view()

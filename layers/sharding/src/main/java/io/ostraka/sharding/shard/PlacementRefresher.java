@@ -158,6 +158,7 @@ public final class PlacementRefresher {
             onlyGives = swap.map(found -> found.onlyGives(view)).orElse(false);
         }
         if (onlyGives) {
+            Departures.record(atomicWrite, table.namespace().toString(), operation);
             // Before the collection is gone: who asks for it then must learn that it is elsewhere, and not that it is
             // empty.
             known.put(table.namespace(), placement);

@@ -17,7 +17,6 @@ import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
@@ -33,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -54,23 +54,24 @@ public final class ShardGuard implements PlacementGuard {
             Splitter splitter,
             ShardCounters counters,
             ClientLoad load,
-            BooleanSupplier isPrimary) {}
+            BooleanSupplier isPrimary,
+            Consumer<Operation> requestNoop) {}
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
     /** The next TTL pass deletes what is left after this time. */
     private static final long EXPIRE_MILLIS = 60_000;
 
-    /** Limits the delay of a secondary read of a nonexistent collection while the config servers are down. */
-    private static final long RECHECK_TIMEOUT_MILLIS = 1_000;
+    /** After this time the router tries another member. */
+    private static final long CATCH_UP_NANOS = 1_000_000_000;
 
     private final boolean ofConfigServer;
-    private volatile AbsentCollections absent = new AbsentCollections();
+
     private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
             ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
-    private final Map<String, BsonDocument> databases = new ConcurrentHashMap<>();
+    private final Map<String, KnownDatabase> databases = new ConcurrentHashMap<>();
     /**
      * Databases that are about to have another primary, by version. No collection is made in them, and the config servers are asked
      * for each request: they know when it is over, also if whoever closed the database is gone.
@@ -98,7 +99,6 @@ public final class ShardGuard implements PlacementGuard {
     public void open(Parts opened) {
         change(() -> {
             parts = opened;
-            absent = new AbsentCollections();
             databases.clear();
             closed.clear();
         });
@@ -112,7 +112,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** The version under which requests for a database are taken, if one was asked for. */
     Optional<BsonDocument> known(String database) {
-        return Optional.ofNullable(databases.get(database));
+        return Optional.ofNullable(databases.get(database)).map(KnownDatabase::version);
     }
 
     /** Databases whose version is known. */
@@ -161,6 +161,13 @@ public final class ShardGuard implements PlacementGuard {
         Optional<RawDocument> database = operation.options().databaseVersion();
         if (database.isPresent()) {
             checkDatabase(operation, namespace.database(), database.get().toBson());
+            if (version.isPresent() && parts().views().catalog().find(namespace).isEmpty()) {
+                var _ = confirmAbsent(
+                        operation,
+                        namespace.database(),
+                        Optional.of(namespace.collection()),
+                        parts().views().time());
+            }
         }
         if (version.isPresent() || database.isPresent()) {
             parts().load().request();
@@ -181,12 +188,6 @@ public final class ShardGuard implements PlacementGuard {
         boolean decided = ownership.map(owned -> owned.committing().isEmpty()).orElse(true);
         if (!decided || !received.agreesWith(mine)) {
             throw stale(namespace, received, mine);
-        }
-        if (collection.isEmpty()
-                && mine.generation().isUntracked()
-                && !parts().isPrimary().getAsBoolean()) {
-            // The secondary may have applied a move while the read waited for its read concern.
-            checkNotMovedAway(operation, namespace, /* recheck= */ false);
         }
     }
 
@@ -216,7 +217,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** Asked with the collection locked, of a request whose version was right when it came. */
     private void checkNotForgotten(String database, BsonDocument received) {
-        if (!received.equals(databases.get(database)) && !received.equals(closed.get(database))) {
+        if (!known(database).equals(Optional.of(received)) && !received.equals(closed.get(database))) {
             throw staleDatabase(database, received, Optional.empty());
         }
     }
@@ -252,70 +253,53 @@ public final class ShardGuard implements PlacementGuard {
         if (!received.agreesWith(mine)) {
             throw stale(namespace, received, mine);
         }
-        if (mine.generation().isUntracked()) {
-            checkNotMovedAway(operation, namespace, !parts().isPrimary().getAsBoolean());
-        }
     }
 
-    /**
-     * Asks the config servers whether a collection that is missing here exists on another shard.
-     *
-     * @param recheck whether to distrust the cache. DDL operations notify only primaries, and may write nothing on this shard.
-     */
-    private void checkNotMovedAway(Operation operation, Namespace namespace, boolean recheck) {
-        Catalog catalog = parts().views().catalog();
-        if (catalog.find(namespace).isPresent()) {
-            return;
+    @Override
+    public boolean confirmAbsent(Operation operation, String name, Optional<String> collection, long snapshotTime) {
+        // Routers send a database version only for untracked collections.
+        Optional<BsonDocument> received = operation.options().databaseVersion().map(RawDocument::toBson);
+        if (received.isEmpty()) {
+            return true;
         }
-        AbsentCollections cache = absent;
-        boolean primary = parts().isPrimary().getAsBoolean();
-        boolean cached = cache.contains(catalog, namespace)
-                || (primary && parts().refresher().known(namespace).isPresent());
-        Optional<ShardIdentity> identity = parts().identity().get();
-        if (identity.isEmpty() || (cached && !recheck)) {
-            return;
-        }
-        boolean causal = operation
-                .options()
-                .readConcern()
-                .map(concern -> concern.get("afterClusterTime"))
-                .isPresent();
-        BsonDocument request = new GetRoutingRequest(namespace, Optional.empty()).toBson();
-        Optional<BsonDocument> reply = cached && !causal
-                ? askIfReachable(request, operation)
-                : Optional.of(parts().config().ask(request, operation));
-        if (reply.isEmpty()) {
-            return;
-        }
-        Optional<RoutingTable> table =
-                KnownPlacement.of(namespace, reply.get(), Optional.empty()).table();
-        if (table.isPresent()) {
-            cache.remove(namespace);
-            throw stale(
-                    namespace,
-                    PlacementVersion.UNTRACKED,
-                    table.get().versionOf(identity.get().shard()));
-        }
-        if (!primary) {
-            operation
-                    .options()
-                    .databaseVersion()
-                    .ifPresent(sent -> refreshDatabase(operation, namespace.database(), sent.toBson()));
-        }
-        cache.add(catalog, namespace);
-    }
-
-    private Optional<BsonDocument> askIfReachable(BsonDocument request, Operation operation) {
-        try {
-            return Optional.of(
-                    parts().config().call(request, operation.deadline().atMost(RECHECK_TIMEOUT_MILLIS)));
-        } catch (CommandException e) {
-            operation.checkAlive();
-            if (e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
-                throw e;
+        String namespace = collection.map(each -> name + "." + each).orElse(name);
+        KnownDatabase database = databases.get(name);
+        // Departures only accumulate, so this view has all those of the caller's snapshot.
+        try (View view = parts().views().open()) {
+            if (database == null
+                    || !database.version().equals(received.get())
+                    || database.tracks(collection)
+                    || !database.isCurrent(name, view)
+                    || !database.isCurrent(namespace, view)) {
+                database = refreshDatabase(operation, name, received.get());
             }
-            return Optional.empty();
+            if (database.tracks(collection)) {
+                parts().counters().increment(ShardCount.STALE);
+                throw STALE_CONFIG
+                        .because("Collection %s is on other shards than its database's primary", namespace)
+                        .with(new BsonDocument("ns", new BsonString(namespace)));
+            }
+            // An untracked collection comes from another shard with its database, or by returning.
+            boolean mayHaveArrived =
+                    database.hasMoved() || (collection.isPresent() && Departures.latest(view, namespace) > 0);
+            if (parts().isPrimary().getAsBoolean()
+                    || Long.compareUnsigned(snapshotTime, database.configTime()) >= 0
+                    || !mayHaveArrived) {
+                return true;
+            }
         }
+        catchUp(operation, namespace, database.configTime());
+        return false;
+    }
+
+    private void catchUp(Operation operation, String namespace, long time) {
+        parts().requestNoop().accept(operation);
+        operation.await(
+                parts().views().progress().reaches(time),
+                CATCH_UP_NANOS,
+                () -> ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
+                        "Cannot read %s: this secondary may not have replicated its move to this shard yet",
+                        namespace));
     }
 
     /** Whether the sender may know more than this shard. */
@@ -369,14 +353,20 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     private void checkDatabase(Operation operation, String database, BsonDocument received) {
-        if (!received.equals(databases.get(database))) {
-            refreshDatabase(operation, database, received);
+        if (!known(database).equals(Optional.of(received))) {
+            var _ = refreshDatabase(operation, database, received);
         }
     }
 
-    private void refreshDatabase(Operation operation, String database, BsonDocument received) {
+    private KnownDatabase refreshDatabase(Operation operation, String database, BsonDocument received) {
         long before = forgotten();
-        BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, false).toBson(), operation);
+        long term;
+        long departures;
+        try (View view = parts().views().open()) {
+            term = view.position().term();
+            departures = Departures.latest(view);
+        }
+        BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
         BsonDocument row = reply.getDocument("database", new BsonDocument());
         String primary = row.getString("primary", new BsonString("")).getValue();
         boolean mine = parts().identity()
@@ -387,11 +377,14 @@ public final class ShardGuard implements PlacementGuard {
             databases.remove(database);
             throw staleDatabase(database, received, Optional.ofNullable(row.getDocument("version", null)));
         }
-        learn(
-                database,
-                row.getDocument("version"),
-                reply.getBoolean("closed", BsonBoolean.FALSE).getValue(),
-                before);
+        KnownDatabase known = new KnownDatabase(
+                received,
+                Set.copyOf(reply.getDocument("collections").keySet()),
+                reply.getTimestamp("operationTime").getValue(),
+                term,
+                departures);
+        learn(database, known, reply.getBoolean("closed", BsonBoolean.FALSE).getValue(), before);
+        return known;
     }
 
     private long forgotten() {
@@ -404,12 +397,18 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     /** @param before how many databases had been forgotten when the config servers were asked */
-    private void learn(String database, BsonDocument version, boolean isClosed, long before) {
+    private void learn(String database, KnownDatabase known, boolean isClosed, long before) {
         lock.lock();
         try {
-            if (forgotten == before) {
-                (isClosed ? closed : databases).put(database, version);
-                (isClosed ? databases : closed).remove(database);
+            if (forgotten != before) {
+                return;
+            }
+            if (isClosed) {
+                closed.put(database, known.version());
+                databases.remove(database);
+            } else {
+                databases.put(database, known);
+                closed.remove(database);
             }
         } finally {
             lock.unlock();

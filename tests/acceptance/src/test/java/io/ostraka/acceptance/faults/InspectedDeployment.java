@@ -37,6 +37,7 @@ final class InspectedDeployment implements AutoCloseable {
     /** Servers write these in the background, so only their options and indexes are compared. */
     private static final Set<String> VOLATILE = Set.of(
             "config.mongos",
+            "config.departures",
             "config.rangeDeletions",
             "config.transactions",
             "config.transaction_coordinators",

@@ -18,6 +18,7 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +97,8 @@ class MovedCollectionTest {
                 MongoCollection<Document> target = other.getDatabase("renamed").getCollection("target");
                 assertThat(target.find()).isEmpty();
                 admin.run("{renameCollection: 'renamed.c', to: 'renamed.target', dropTarget: true}");
-                assertThat(target.find()).containsExactly(FIRST);
+                other.getDatabase("renamed").getCollection("later").insertOne(session, FIRST);
+                assertThat(target.find(session)).containsExactly(FIRST);
 
                 removeLastVote(primary);
                 MongoDatabase lagging = other.getDatabase("lagging");
@@ -117,6 +119,130 @@ class MovedCollectionTest {
                 assertThat(lagging.getCollection("missing").find()).isEmpty();
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void membersTellMovedFromNonexistentCollectionsWithoutConfigServers(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 2);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient other = MongoClients.create("mongodb://" + cluster.startRouter());
+                    ClientSession session = other.startSession()) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                client.getDatabase("d").getCollection("c").insertOne(FIRST);
+                admin.run("{moveCollection: 'd.c', toShard: 'b'}");
+                MongoDatabase primary = other.getDatabase("d");
+                MongoDatabase secondary = primary.withReadPreference(ReadPreference.secondary());
+                primary.getCollection("existing").insertOne(session, FIRST);
+                assertThat(secondary.getCollection("target").find(session)).isEmpty();
+                assertThat(primary.getCollection("missing").find()).isEmpty();
+                admin.run("{renameCollection: 'd.c', to: 'd.target', dropTarget: true}");
+                primary.getCollection("existing").deleteOne(session, FIRST);
+                assertThat(secondary.getCollection("existing").find(session)).isEmpty();
+
+                cluster.stopConfigServers();
+                for (MongoDatabase database : List.of(primary, secondary)) {
+                    assertThatThrownBy(() -> database.getCollection("target")
+                                    .find()
+                                    .maxTime(2, TimeUnit.SECONDS)
+                                    .first())
+                            .isInstanceOf(MongoExecutionTimeoutException.class);
+                    assertThat(database.getCollection("missing").find()).isEmpty();
+                    assertThat(database.getCollection("missing").find(session)).isEmpty();
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLaggingSecondaryDoesNotHideCollectionsThatMovedToItsShard(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 3);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient secondary =
+                            ClusterByHand.direct(cluster.members("a").getLast())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'moved', primaryShard: 'b'}");
+                admin.run("{enableSharding: 'returned', primaryShard: 'a'}");
+                List<MongoDatabase> databases = List.of(client.getDatabase("moved"), client.getDatabase("returned"));
+                databases.forEach(database -> database.getCollection("c").insertOne(FIRST));
+                admin.run("{moveCollection: 'returned.c', toShard: 'b'}");
+                Awaiting.await(() ->
+                        secondary.getDatabase("returned").listCollectionNames().first() == null);
+                new Admin(secondary).run("{fsync: 1, lock: true}");
+                admin.run("{movePrimary: 'moved', to: 'a'}");
+                admin.run("{moveCollection: 'returned.c', toShard: 'a'}");
+                admin.run("{untrackUnshardedCollection: 'returned.c'}");
+                // The router alternates between the secondaries.
+                for (MongoDatabase database : databases) {
+                    for (int turn = 0; turn < 2; turn++) {
+                        assertThat(database.getCollection("c")
+                                        .withReadPreference(ReadPreference.secondary())
+                                        .find())
+                                .containsExactly(FIRST);
+                    }
+                }
+                for (int turn = 0; turn < 2; turn++) {
+                    assertThat(list(databases.getFirst(), ReadPreference.secondary()))
+                            .containsExactly("c");
+                }
+
+                new Admin(secondary).run("{fsyncUnlock: 1}");
+                assertThat(list(databases.getFirst(), ReadPreference.secondary()))
+                        .containsExactly("c");
+                assertThat(databases
+                                .getFirst()
+                                .getCollection("missing")
+                                .withReadPreference(ReadPreference.secondary())
+                                .find())
+                        .isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aListingFollowsADatabaseThatMovesMeanwhile(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 2);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient secondary =
+                            ClusterByHand.direct(cluster.members("a").getLast())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase database = client.getDatabase("d");
+                database.getCollection("c").insertOne(FIRST);
+                Awaiting.await(() -> !list(database, ReadPreference.secondary()).isEmpty());
+                new Admin(secondary).run("""
+                        {configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['listCollections'],
+                         failInternalCommands: true, blockConnection: true, blockTimeMS: 5000}}""");
+                CompletableFuture<List<String>> names =
+                        CompletableFuture.supplyAsync(() -> list(database, ReadPreference.secondary()));
+                Awaiting.await(() -> names.isDone()
+                        || !new Admin(secondary)
+                                .run("{currentOp: 1, 'command.listCollections': 1}")
+                                .getList("inprog", Document.class)
+                                .isEmpty());
+                admin.run("{movePrimary: 'd', to: 'b'}");
+                assertThat(names.join()).containsExactly("c");
+            }
+        }
+    }
+
+    private static List<String> list(MongoDatabase database, ReadPreference preference) {
+        return database
+                .runCommand(new Document("listCollections", 1), preference)
+                .get("cursor", Document.class)
+                .getList("firstBatch", Document.class)
+                .stream()
+                .map(each -> each.getString("name"))
+                .toList();
     }
 
     private static void removeLastVote(MongoClient primary) {

@@ -4,7 +4,6 @@ import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.catalog.ListCollectionsRequest;
 import io.ostraka.command.spec.CatalogSpecs;
-import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -13,7 +12,6 @@ import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -47,9 +45,7 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
     public RawDocument run(ListCollectionsRequest request, Operation operation) {
         DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
         List<RawDocument> shown;
-        try (View view = RouterTimestamp.SNAPSHOT.of(operation).isPresent()
-                ? reading.view(operation, ReadScope.NOTHING)
-                : views.open()) {
+        try (View view = reading.openForListing(operation, request.database())) {
             List<ReadableCollection> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
             views.shown().values().stream()
                     .map(ShownCollection::entry)

@@ -119,6 +119,29 @@ public final class SnapshotOpener {
         }
     }
 
+    /** Opens a snapshot that has all untracked collections of a database. The caller closes it. */
+    public View openForListing(Operation operation, String database) {
+        if (RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
+            return view(operation, ReadScope.NOTHING);
+        }
+        while (true) {
+            operation.checkAlive();
+            View view = views.open();
+            boolean confirmed = false;
+            try {
+
+                confirmed = guard.confirmAbsent(operation, database, Optional.empty(), view.time());
+                if (confirmed) {
+                    return view;
+                }
+            } finally {
+                if (!confirmed) {
+                    view.close();
+                }
+            }
+        }
+    }
+
     /** Opens a snapshot read if it was routed by the placement of its time, whatever has changed since. */
     private Optional<Opened> openAsRouted(
             Operation operation, Namespace namespace, ReadScope scope, BsonTimestamp time) {
@@ -149,6 +172,12 @@ public final class SnapshotOpener {
                 }
             } else {
                 guard.check(operation, namespace, collection);
+                if (collection.isEmpty()
+                        && operation.options().shardVersion().isPresent()
+                        && !guard.confirmAbsent(
+                                operation, namespace.database(), Optional.of(namespace.collection()), view.time())) {
+                    throw ErrorCode.STALE_CONFIG.because("Collection %s may have moved during the read", namespace);
+                }
             }
             collection.ifPresent(CollectionEntry::checkIsCollection);
             Buckets.reject(view.catalog(), namespace);
