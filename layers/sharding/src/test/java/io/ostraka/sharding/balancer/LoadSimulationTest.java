@@ -2,6 +2,7 @@ package io.ostraka.sharding.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,10 @@ class LoadSimulationTest {
 
     private static final int QUIET_STEPS = 20;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(100, Long.getLong("ostraka.seed", 1));
+    /** With 3% of noise, a shard above this load can be measured above the overload threshold of 1.15 for a whole window. */
+    private static final double NEARLY_OVERLOADED = 1.10;
+
+    private SimulatedCluster cluster = new SimulatedCluster(100, Long.getLong("ostraka.seed", 1));
 
     /** Puts a fifth of the load on 2% of the keys. */
     private static IntToDoubleFunction hotFrom(int first) {
@@ -27,6 +31,8 @@ class LoadSimulationTest {
     private void settle(String name, IntToDoubleFunction rate) {
         double before = cluster.imbalance(rate);
         int moves = cluster.settle(rate);
+        double settled = cluster.imbalance(rate);
+        List<ShardId> nearlyOverloaded = cluster.loadedAbove(NEARLY_OVERLOADED, rate);
         int later = cluster.run(QUIET_STEPS, rate);
         System.out.printf(
                 Locale.ROOT,
@@ -37,8 +43,21 @@ class LoadSimulationTest {
                 moves,
                 later,
                 100 * cluster.movedShare());
-        assertThat(cluster.imbalance(rate)).isLessThan(1.25);
-        assertThat(later).as("moves after settling").isZero();
+        assertThat(settled).isLessThan(1.25);
+        assertThat(cluster.imbalance(rate)).isLessThanOrEqualTo(settled + 1e-9);
+        // A late move must relieve such a shard, and must not create another one.
+        assertThat(cluster.moves.subList(cluster.moves.size() - later, cluster.moves.size()))
+                .allSatisfy(move -> {
+                    assertThat(nearlyOverloaded).contains(move.from()).doesNotContain(move.to());
+                });
+        assertThat(cluster.loadedAbove(NEARLY_OVERLOADED, rate)).isSubsetOf(nearlyOverloaded);
+    }
+
+    @Test
+    void staysQuietAfterRelievingANearlyOverloadedShardLate() {
+        cluster = new SimulatedCluster(100, 3);
+        settle("late relief", hotFrom(5_000));
+        assertThat(cluster.run(QUIET_STEPS, hotFrom(5_000))).isZero();
     }
 
     @Test

@@ -122,6 +122,16 @@ final class SimulatedCluster {
         return loads.getMax() / loads.getAverage();
     }
 
+    /** Returns the shards whose true load exceeds a multiple of the mean. */
+    List<ShardId> loadedAbove(double multiple, IntToDoubleFunction rate) {
+        double limit = multiple * IntStream.range(0, keys).mapToDouble(rate).sum() / shards.size();
+        return keysByShard().entrySet().stream()
+                .filter(owned ->
+                        Arrays.stream(owned.getValue()).mapToDouble(rate).sum() > limit)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     double movedShare() {
         return (double) moves.stream()
                         .mapToLong(move -> keysIn(move.part().range()).count())
