@@ -8,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -89,16 +90,17 @@ public final class GlobalIndexRequests {
         }
     }
 
-    /** Waits for the writes and transactions that began before the shard learned of the collection's current global indexes. */
-    public record BarrierRequest(Namespace namespace) {
+    /** Waits for the writes and transactions that began before the shard learned of the collection's current global indexes. With {@code multiWrites} it waits for whole multi-document writes, not only their current batch. */
+    public record BarrierRequest(Namespace namespace, boolean multiWrites) {
         public static final String NAME = "_shardsvrGlobalIndexBarrier";
 
         public static BarrierRequest parse(Fields fields) {
-            return new BarrierRequest(Namespace.parse(fields.ownString()));
+            return new BarrierRequest(Namespace.parse(fields.ownString()), fields.bool("multiWrites", false));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonString(namespace.toString()));
+            return new BsonDocument(NAME, new BsonString(namespace.toString()))
+                    .append("multiWrites", BsonBoolean.valueOf(multiWrites));
         }
     }
 

@@ -17,10 +17,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param spec the definition of the local index, as {@code listIndexes} reports it
  * @param entries the collection of its entries
- * @param readable whether it is complete. Writers maintain it in either case.
+ * @param readable whether it is complete
+ * @param maintained whether shards maintain it. Until then it only makes routers send multi-document writes as transactions.
  */
 @NullMarked
-public record GlobalIndex(String name, RawDocument spec, Namespace entries, boolean readable) {
+public record GlobalIndex(String name, RawDocument spec, Namespace entries, boolean readable, boolean maintained) {
     public static final String FIELD = "globalIndexes";
     public static final String ENTRIES_PREFIX = "system.globalIndex.";
 
@@ -34,13 +35,15 @@ public record GlobalIndex(String name, RawDocument spec, Namespace entries, bool
                 spec.getString("name").getValue(),
                 RawDocument.of(spec),
                 Namespace.parse(stored.getString("entries").getValue()),
-                stored.getBoolean("readable").getValue());
+                stored.getBoolean("readable").getValue(),
+                stored.getBoolean("maintained", BsonBoolean.TRUE).getValue());
     }
 
     public BsonDocument toBson() {
         return new BsonDocument("spec", spec.toBson())
                 .append("entries", new BsonString(entries.toString()))
-                .append("readable", BsonBoolean.valueOf(readable));
+                .append("readable", BsonBoolean.valueOf(readable))
+                .append("maintained", BsonBoolean.valueOf(maintained));
     }
 
     /** Reads what {@link #putInto} has written. */

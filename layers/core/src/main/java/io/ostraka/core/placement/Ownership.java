@@ -48,8 +48,16 @@ public record Ownership(
         return new Ownership(key, version, owned, KeyRanges.NONE, KeyRanges.NONE);
     }
 
+    /** Keeps those of the indexes that shards maintain. */
     public Ownership withGlobalIndexes(List<GlobalIndex> indexes) {
-        return new Ownership(key, version, owned, blocked, committing, retainedKey, indexes);
+        return new Ownership(
+                key,
+                version,
+                owned,
+                blocked,
+                committing,
+                retainedKey,
+                indexes.stream().filter(GlobalIndex::maintained).toList());
     }
 
     public boolean owns(byte[] shardKey) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 
 /** All locks of one leadership. They end with it. Safe for many threads. */
 public final class LockTables {
@@ -121,11 +122,27 @@ public final class LockTables {
      * @param collection its ident
      */
     public void drain(int collection, KeyRange range, Operation operation) {
+        awaitRelease((resource, set) -> isIn(resource, set, collection, range), operation);
+    }
+
+    /** Waits for the writes that now hold documents of a collection, including {@link LockSet#manyDocuments}, but not for later ones. */
+    public void awaitCurrentWriters(int collection, Operation operation) {
+        Set<LockSet> writers = new HashSet<>();
+        var _ = exclusive.anyHeld((resource, set) -> {
+            if (resource instanceof Resource.Document document && document.collection() == collection) {
+                writers.add(set);
+            }
+            return false;
+        });
+        awaitRelease((_, set) -> writers.contains(set), operation);
+    }
+
+    private void awaitRelease(BiPredicate<Resource, LockSet> awaited, Operation operation) {
         while (true) {
             CompletableFuture<Void> released = new CompletableFuture<>();
             drainers.add(released);
             try {
-                boolean held = exclusive.anyHeld((resource, set) -> isIn(resource, set, collection, range));
+                boolean held = exclusive.anyHeld(awaited);
                 if (!held) {
                     return;
                 }

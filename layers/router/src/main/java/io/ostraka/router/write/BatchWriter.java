@@ -436,9 +436,10 @@ public final class BatchWriter {
         ManyShards todo = ManyShards.of(routing, many);
         boolean begun = false;
         for (int tried = 1; ; tried++) {
-            List<ShardBatch> batches = todo.batches(index);
             Set<ShardId> done = new HashSet<>();
-            CommandException staleHere = ask(index, batches, done);
+            CommandException staleHere = IndexedMultiWrite.isNeeded(many.statement(), routing, operation)
+                    ? finishIndexed(index, todo)
+                    : ask(index, todo.batches(index), done);
             if (staleHere == null || result.hasError(index)) {
                 break;
             }
@@ -468,6 +469,22 @@ public final class BatchWriter {
         if (ordered && result.hasError(index)) {
             pending.clear();
         }
+    }
+
+    /** Finishes a statement during which a global index was created. Returns the error if the routing is stale, or null. */
+    private CommandException finishIndexed(int index, ManyShards todo) {
+        asked.addAll(todo.ranges().keySet());
+        try {
+            var _ = new IndexedMultiWrite(
+                            services, routing, statements.field(), todo.statement(), operation, result::add)
+                    .run(todo.ranges().keySet(), todo.scope());
+        } catch (CommandException error) {
+            if (StaleRetry.isStale(error)) {
+                return error;
+            }
+            result.error(index, error);
+        }
+        return null;
     }
 
     /** @return the word of a shard that did nothing because it is stale, or null */

@@ -79,8 +79,15 @@ final class IndexedMultiWrite {
         listedBy = routing.table().orElseThrow();
     }
 
+    /** Shards reject a retryable multi-document write, and a client's transaction maintains the indexes itself. */
+    static boolean isNeeded(RawDocument statement, Routing routing, Operation operation) {
+        return !routing.globalIndexes().isEmpty()
+                && operation.options().txnNumber().isEmpty()
+                && mayChangeEntries(statement, routing.globalIndexes());
+    }
+
     /** Whether a statement names a top-level field that a global index depends on, or cannot be analyzed. */
-    static boolean mayChangeEntries(RawDocument statement, List<GlobalIndex> indexes) {
+    private static boolean mayChangeEntries(RawDocument statement, List<GlobalIndex> indexes) {
         if (!(statement.get("u") instanceof BsonDocument operators)) {
             return true;
         }
@@ -119,13 +126,18 @@ final class IndexedMultiWrite {
 
     /** Returns false if no document was listed, or if an upsert matched none. StaleConfig means that nothing was written. */
     boolean run(Set<ShardId> shards) {
+        return run(shards, new WriteScope(Optional.empty(), Optional.empty()));
+    }
+
+    /** Writes only the documents within a scope. */
+    boolean run(Set<ShardId> shards, WriteScope scope) {
         Operation reading = operation.part(
                 "find",
                 RawDocument.EMPTY,
                 operation.options().ofWrite(routing.namespace().database()));
         OpenOnShards.Opened opened = new OpenOnShards(
                         services.gather(), services.shards(), services.threads(), services.clock())
-                .open(routing.namespace().database(), shards, this::find, false, reading);
+                .open(routing.namespace().database(), shards, shard -> find(shard, scope), false, reading);
         try (MergedCursor matches =
                 new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock())) {
             RawDocument next = matches.take(reading);
@@ -135,16 +147,20 @@ final class IndexedMultiWrite {
                 for (int bytes = 0;
                         next != null && bytes < BATCH_BYTES && batch.size() < BATCH_DOCUMENTS;
                         next = matches.take(reading)) {
-                    batch.add(next.compact());
-                    bytes += next.size();
+                    if (scope.contains(Optional.of(listedBy.key().keyOf(next)), next)) {
+                        batch.add(next.compact());
+                        bytes += next.size();
+                    }
                 }
-                write(batch);
+                if (!batch.isEmpty()) {
+                    write(batch);
+                }
             }
             return BsonBoolean.TRUE.equals(statement.get("upsert")) ? matched : any;
         }
     }
 
-    private RawDocument find(ShardId shard) {
+    private RawDocument find(ShardId shard, WriteScope scope) {
         // A shard's cursor can wait for a long time while the others' documents are written.
         RawBuilder find = new RawBuilder()
                 .put("find", routing.namespace().collection())
@@ -152,7 +168,11 @@ final class IndexedMultiWrite {
                 .put("batchSize", BATCH_DOCUMENTS)
                 .put("noCursorTimeout", true)
                 .openDocument("projection");
-        listedBy.key().fields().stream().map(IndexedMultiWrite::root).distinct().forEach(name -> find.put(name, 1));
+        Stream.concat(Stream.of(listedBy.key()), scope.former().map(WriteScope.Former::key).stream())
+                .flatMap(key -> key.fields().stream())
+                .map(IndexedMultiWrite::root)
+                .distinct()
+                .forEach(name -> find.put(name, 1));
         find.close();
         Stream.of(
                         statement.find("collation"),

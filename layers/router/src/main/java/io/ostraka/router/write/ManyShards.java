@@ -77,7 +77,8 @@ record ManyShards(
         RoutingTable fresh = now.table().get();
         KeyRanges missed = missed(done);
         Map<ShardId, Optional<KeyRanges>> next = new TreeMap<>();
-        if (fresh.generation().equals(table.generation())) {
+        // A change of the global indexes starts a generation in which the ranges keep their meaning.
+        if (fresh.head().uuid().equals(table.head().uuid()) && fresh.key().equals(table.key())) {
             for (ShardId shard : fresh.shards()) {
                 KeyRanges here = missed.intersect(fresh.rangesOf(shard));
                 if (!here.isEmpty()) {
@@ -93,6 +94,11 @@ record ManyShards(
         fresh.shards().forEach(shard -> next.put(shard, Optional.empty()));
         return Optional.of(
                 new ManyShards(statement, fresh, next, Optional.of(new WriteScope.Former(table.key(), missed))));
+    }
+
+    /** Returns the documents that the statement has yet to reach. */
+    WriteScope scope() {
+        return new WriteScope(Optional.of(missed(Set.of())), former);
     }
 
     private KeyRanges missed(Set<ShardId> done) {

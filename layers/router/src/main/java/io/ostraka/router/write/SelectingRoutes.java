@@ -52,11 +52,7 @@ final class SelectingRoutes {
     /** @param upsert nothing for a statement that makes no document */
     Route of(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
         Route route = select(statement, index, upsert, routing);
-        // Shards reject a retryable multi-document write, and a client's transaction maintains the indexes itself.
-        if (!statement.multi()
-                || routing.globalIndexes().isEmpty()
-                || operation.options().txnNumber().isPresent()
-                || !IndexedMultiWrite.mayChangeEntries(statement.raw(), routing.globalIndexes())) {
+        if (!statement.multi() || !IndexedMultiWrite.isNeeded(statement.raw(), routing, operation)) {
             return route;
         }
         return new Route.Indexed(

@@ -27,6 +27,9 @@ public record StoredGlobalIndex(BsonDocument document) {
     public static final String DROP = "drop";
     /** Whether the drop includes the local index. */
     public static final String DROP_LOCAL = "dropLocal";
+    /** Whether routers know of an index that is still being prepared. */
+    public static final String ANNOUNCED = "announced";
+
     /** The scan position of each shard, during the build. */
     public static final String PROGRESS = "progress";
     /** The layout that all entries refer to. */
@@ -102,9 +105,14 @@ public record StoredGlobalIndex(BsonDocument document) {
     /** Returns the indexes that routers and shards know of. */
     public static List<GlobalIndex> published(BsonDocument collection) {
         return allOf(collection).stream()
-                .filter(index -> index.state() != State.PREPARING && index.state() != State.REMOVING)
+                .filter(index ->
+                        (index.state() != State.PREPARING || index.has(ANNOUNCED)) && index.state() != State.REMOVING)
                 .map(index -> new GlobalIndex(
-                        index.name(), RawDocument.of(index.spec()), index.entries(), index.state() == State.READY))
+                        index.name(),
+                        RawDocument.of(index.spec()),
+                        index.entries(),
+                        index.state() == State.READY,
+                        index.state() != State.PREPARING))
                 .toList();
     }
 
@@ -160,6 +168,7 @@ public record StoredGlobalIndex(BsonDocument document) {
     public StoredGlobalIndex in(State next) {
         StoredGlobalIndex moved = with("state", new BsonString(next.name()));
         moved.document.remove(PROGRESS);
+        moved.document.remove(ANNOUNCED);
         return moved;
     }
 

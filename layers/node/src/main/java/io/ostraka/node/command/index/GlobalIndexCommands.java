@@ -76,6 +76,12 @@ public final class GlobalIndexCommands {
 
     /** Writers read the catalog under the collection's shared lock. The no-op proves that this member is still the primary. */
     private BsonDocument barrier(BarrierRequest request, Operation operation) {
+        if (request.multiWrites()) {
+            parts.views()
+                    .catalog()
+                    .find(request.namespace())
+                    .ifPresent(entry -> parts.terms().current().locks().awaitCurrentWriters(entry.ident(), operation));
+        }
         return new AtomicWrite(parts).run(List.of(request.namespace()), List.of(), operation, write -> {
             write.noop(request.namespace(), new BsonDocument("msg", new BsonString("global indexes changed")));
             return new BsonDocument();

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -91,6 +92,11 @@ final class GlobalIndexJob {
             case PREPARING, BUILDING -> {
                 if (index.has(StoredGlobalIndex.DROP)) {
                     enter(State.REMOVING);
+                } else if (index.has(StoredGlobalIndex.ANNOUNCED)) {
+                    // A multi-document write that began without the index can neither maintain it nor be repeated.
+                    callOwners(new RefreshPlacementRequest(namespace, false).toBson());
+                    callOwners(new BarrierRequest(namespace, /* multiWrites= */ true).toBson());
+                    enter(State.BUILDING);
                 } else if (index.state() == State.PREPARING) {
                     prepare();
                 } else {
@@ -119,7 +125,10 @@ final class GlobalIndexJob {
                         ErrorCode.INDEX_BUILD_ABORTED.because("Index %s was dropped during its build", index.name()));
         StoredGlobalIndex.checkKind(IndexDefinition.parse(RawDocument.of(resolved)));
         createEntries();
-        catalog.update(namespace, index, current -> current.withSpec(resolved).in(State.BUILDING));
+        catalog.update(
+                namespace,
+                index,
+                current -> current.withSpec(resolved).with(StoredGlobalIndex.ANNOUNCED, BsonBoolean.TRUE));
     }
 
     private void build() {
@@ -198,7 +207,7 @@ final class GlobalIndexJob {
     /** Returns once every write follows the collection's current list of global indexes. */
     private void publish() {
         callOwners(new RefreshPlacementRequest(namespace, false).toBson());
-        callOwners(new BarrierRequest(namespace).toBson());
+        callOwners(new BarrierRequest(namespace, /* multiWrites= */ false).toBson());
     }
 
     private void callOwners(BsonDocument command) {

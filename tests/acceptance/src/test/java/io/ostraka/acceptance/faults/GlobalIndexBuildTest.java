@@ -1,0 +1,85 @@
+package io.ostraka.acceptance.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ClusterByHand;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.bson.conversions.Bson;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Starts a global index build during a multi-document write. */
+@NullMarked
+@Tag("long")
+class GlobalIndexBuildTest {
+    private static final int PER_SHARD = 3_000;
+    private static final Bson SLOW_MATCH = Document.parse("{$expr: {$sum: {$range: ['$v', 30000]}}}");
+
+    enum Overlap {
+        RUNNING_ON_ONE_SHARD,
+        RUNNING_ON_BOTH_SHARDS,
+        DELAYED_ON_ONE_SHARD
+    }
+
+    @ParameterizedTest
+    @CsvSource({"update,RUNNING_ON_ONE_SHARD", "delete,RUNNING_ON_BOTH_SHARDS", "update,DELAYED_ON_ONE_SHARD"})
+    void writesEachDocumentOnce(String command, Overlap overlap, @TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient delayed =
+                            ClusterByHand.direct(cluster.members("b").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+                admin.run("{moveRange: 'd.c', min: {k: 1}, max: {k: MaxKey}, toShard: 'b'}");
+                MongoDatabase database = client.getDatabase("d");
+                MongoCollection<Document> collection = database.getCollection("c");
+                collection.insertMany(IntStream.range(0, 2 * PER_SHARD)
+                        .mapToObj(i -> new Document("k", i / PER_SHARD).append("v", 0))
+                        .toList());
+                collection.createIndex(new Document("v", 1));
+                if (overlap == Overlap.DELAYED_ON_ONE_SHARD) {
+                    new Admin(delayed).run("""
+                            {configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['update'],
+                             failInternalCommands: true, blockConnection: true, blockTimeMS: 5000}}""");
+                }
+                Bson filter = switch (overlap) {
+                    case RUNNING_ON_ONE_SHARD -> Filters.and(Filters.eq("k", 0), SLOW_MATCH);
+                    case RUNNING_ON_BOTH_SHARDS -> SLOW_MATCH;
+                    case DELAYED_ON_ONE_SHARD -> Filters.empty();
+                };
+                boolean updates = command.equals("update");
+                CompletableFuture<Long> written = CompletableFuture.supplyAsync(
+                        () -> updates
+                                ? collection
+                                        .updateMany(filter, Updates.inc("v", 1))
+                                        .getModifiedCount()
+                                : collection.deleteMany(filter).getDeletedCount(),
+                        Thread::startVirtualThread);
+                Awaiting.await(() -> collection.countDocuments(Filters.eq("v", 0)) < 2 * PER_SHARD);
+                database.runCommand(
+                        Document.parse("{createIndexes: 'c', indexes: [{key: {v: 1}, name: 'v_1', global: true}]}"));
+
+                int expected = overlap == Overlap.RUNNING_ON_ONE_SHARD ? PER_SHARD : 2 * PER_SHARD;
+                assertThat(written.join()).isEqualTo(expected);
+                assertThat(collection.countDocuments(Filters.eq("v", 1))).isEqualTo(updates ? expected : 0);
+                assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
+            }
+        }
+    }
+}
