@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -48,10 +49,11 @@ public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBi
         }
     }
 
-    public static GlobalIndexEntry of(
-            List<BsonValue> key, boolean unique, BsonValue documentId, long layout, byte[] shardKey) {
+    /** Maps each key of one document to its entry. The {@code _id}, which can be large, is hashed once. */
+    public static Function<List<BsonValue>, GlobalIndexEntry> ofDocument(
+            boolean unique, BsonValue documentId, long layout, byte[] shardKey) {
         byte[] document = hash(List.of(documentId));
-        return new GlobalIndexEntry(
+        return key -> new GlobalIndexEntry(
                 new BsonBinary(prefix(key)
                         .put(document, 0, unique ? 0 : DOCUMENT_BYTES)
                         .array()),

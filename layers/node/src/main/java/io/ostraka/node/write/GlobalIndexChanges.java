@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -84,10 +85,13 @@ public final class GlobalIndexChanges {
             Image image,
             Set<KeyString> unchanged) {
         DocumentKeys keys = keys(collection, index, image);
+        if (unchanged.containsAll(keys.keys())) {
+            return;
+        }
+        Function<KeyString, GlobalIndexEntry> entries = entries(collection, keys.index(), image.document);
         for (KeyString key : keys.keys()) {
             if (!unchanged.contains(key)) {
-                EntryChanges.Change change = new EntryChanges.Change(
-                        kind, entry(collection, keys.index(), key, image.document), key, position);
+                EntryChanges.Change change = new EntryChanges.Change(kind, entries.apply(key), key, position);
                 collected.computeIfAbsent(index, _ -> new ArrayList<>()).add(change);
                 bytes += change.bytes();
                 if (bytes > MAX_BYTES) {
@@ -99,15 +103,16 @@ public final class GlobalIndexChanges {
         }
     }
 
-    public static GlobalIndexEntry entry(
-            CollectionEntry collection, IndexEntry index, KeyString key, RawDocument document) {
+    /** Maps each of a document's keys in a local index to its entry. */
+    public static Function<KeyString, GlobalIndexEntry> entries(
+            CollectionEntry collection, IndexEntry index, RawDocument document) {
         ShardKey shardKey = collection.ownership().orElseThrow().key();
-        return GlobalIndexEntry.of(
-                key.decode(index.definition().descending()),
-                index.isUnique(),
-                document.get("_id"),
-                GlobalIndexEntry.layoutOf(collection.uuid(), shardKey),
-                shardKey.keyOf(document));
+        return GlobalIndexEntry.ofDocument(
+                        index.isUnique(),
+                        document.get("_id"),
+                        GlobalIndexEntry.layoutOf(collection.uuid(), shardKey),
+                        shardKey.keyOf(document))
+                .compose(key -> key.decode(index.definition().descending()));
     }
 
     /** Returns the local index from whose keys the entries are computed. */

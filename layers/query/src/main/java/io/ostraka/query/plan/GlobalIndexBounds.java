@@ -1,5 +1,6 @@
 package io.ostraka.query.plan;
 
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.query.collation.Collation;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.NullMarked;
 public record GlobalIndexBounds(GlobalIndex index, List<GlobalIndexEntry.IdRange> ranges) {
     /** More values than this reach about every shard anyway. */
     private static final int MAX_RANGES = 1_000;
+
+    /** Limits the bytes hashed for whole keys, which repeat each value in every combination. */
+    private static final int MAX_KEY_BYTES = 4 << 20;
 
     /** Returns the most selective bounds, if the filter has an equality or {@code $in} on the first field of a usable index. */
     public static Optional<GlobalIndexBounds> choose(List<GlobalIndex> indexes, Filter filter, Collation collation) {
@@ -79,9 +83,25 @@ public record GlobalIndexBounds(GlobalIndex index, List<GlobalIndexEntry.IdRange
                 : Optional.of(new GlobalIndexBounds(index, ranges(definition, values)));
     }
 
+    private static boolean exceedsKeyLimits(List<List<BsonValue>> values) {
+        double keys = values.stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b);
+        return keys > MAX_RANGES
+                || keys
+                                * values.stream()
+                                        .mapToDouble(GlobalIndexBounds::averageBytes)
+                                        .sum()
+                        > MAX_KEY_BYTES;
+    }
+
+    private static double averageBytes(List<BsonValue> values) {
+        return values.stream()
+                .mapToInt(value -> KeyString.of(value).bytes().length)
+                .average()
+                .orElse(0);
+    }
+
     private static List<GlobalIndexEntry.IdRange> ranges(IndexDefinition definition, List<List<BsonValue>> values) {
-        if (values.size() < definition.fields().size()
-                || values.stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b) > MAX_RANGES) {
+        if (values.size() < definition.fields().size() || exceedsKeyLimits(values)) {
             return values.getFirst().stream()
                     .map(GlobalIndexEntry.IdRange::ofFirstValue)
                     .toList();

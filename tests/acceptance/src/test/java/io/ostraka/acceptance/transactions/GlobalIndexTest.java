@@ -113,6 +113,25 @@ class GlobalIndexTest {
     }
 
     @Test
+    void aLargeIdKeepsAllItsEntries() {
+        create("{key: {email: 1}, name: 'email_1', global: true}");
+        users.insertOne(user(0, 15, IntStream.range(0, 500).boxed().toList()).append("_id", "x".repeat(1 << 20)));
+        assertThat(shardsOf("{email: 499}")).containsExactly("shard1");
+    }
+
+    @Test
+    void aLookupOfManyLargeKeysUsesOnlyTheirFirstValue() {
+        create("{key: {email: 1, n: 1}, name: 'both', global: true}");
+        String large = "x".repeat(10_000);
+        users.insertMany(
+                List.of(user(1, 1, large).append("n", 7), user(2, 15, large).append("n", -1)));
+        Document filter = new Document("email", large)
+                .append("n", new Document("$in", IntStream.range(0, 500).boxed().toList()));
+        assertThat(users.countDocuments(filter)).isEqualTo(1);
+        assertThat(shardsOf(filter.toJson())).containsExactlyInAnyOrder("shard0", "shard1");
+    }
+
+    @Test
     void aRandomFilterDrawsEachDocumentOnce() {
         fill(1_000);
         create(EMAIL);

@@ -126,7 +126,7 @@ public final class GlobalIndexCommands {
         }
         IndexEntry local = GlobalIndexChanges.local(collection, GlobalIndexWriter.named(collection, index));
         return document -> parts.indexer().keys(local, document).keys().stream()
-                .map(key -> GlobalIndexChanges.entry(collection, local, key, document))
+                .map(GlobalIndexChanges.entries(collection, local, document))
                 .toList();
     }
 }
