@@ -1,13 +1,21 @@
 package io.ostraka.lab.analysis;
 
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
+import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.Filters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,8 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,72 +37,132 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param data the input, with its sample in insertion order
  * @param candidates the possible keys, best first
+ * @param blocked the keys that only unique indexes rule out, best first
  * @param rejected the impossible keys and their reasons
  * @param requested the keys that the user named, and the current one
+ * @param doubts the notes about assumptions that the recommendation depends on
  */
 @NullMarked
 public record Analysis(
         Dataset data,
         Scenario scenario,
         List<Candidate> candidates,
+        List<Candidate> blocked,
         Map<ShardKey, String> rejected,
         Set<ShardKey> requested,
+        List<String> doubts,
         List<String> notes) {
     /** Each evaluation holds the keys of the whole sample, so memory limits how many run at once. */
-    private static final int MAX_PARALLEL = 4;
+    public static final int MAX_PARALLEL = 4;
 
     /**
-     * Measures and ranks keys.
+     * The keys to rank, and how.
      *
      * @param generate whether to add generated candidates to the given keys
      * @param time the field that gives the insertion order; inferred if absent
+     * @param parallelism the number of keys evaluated at once; with one, all work is on the calling thread
      */
-    public static Analysis run(
-            Dataset input,
-            Scenario scenario,
-            List<ShardKey> given,
-            boolean generate,
-            Optional<FieldPath> time,
-            ProgressListener progress) {
-        time.ifPresent(field -> requireField("--time", field, input.sample()));
+    public record Options(List<ShardKey> keys, boolean generate, Optional<FieldPath> time, int parallelism) {}
+
+    /** Measures and ranks keys. */
+    public static Analysis run(Dataset input, Scenario scenario, Options options, ProgressListener progress) {
+        options.time.ifPresent(field -> requireField("--time", field, input.sample()));
         scenario.tenant().ifPresent(field -> requireField("--tenant", field, input.sample()));
-        InsertionOrder order = InsertionOrder.infer(input.sample(), time);
-        Dataset data = new Dataset(
-                input.collection(),
-                order.withIds(),
-                input.queries(),
-                input.totalQueries(),
-                input.skippedRecords(),
-                input.notes());
+        UpdateEffects updates = new UpdateEffects(input.sample(), input.queries());
+        InsertionOrder order = new InsertionOrder(input.sample(), options.time);
+        Dataset data = input.with(order.sample(), withJoinValues(updates.queries(), order.sample()));
         FieldUsage usage = new FieldUsage(data.queries());
-        Set<ShardKey> requested = new LinkedHashSet<>(given);
+
+        Set<ShardKey> requested = new LinkedHashSet<>(options.keys);
         data.collection().currentKey().ifPresent(requested::add);
         Set<ShardKey> keys = new LinkedHashSet<>(requested);
-        if (generate) {
+        if (options.generate) {
             keys.addAll(CandidateGenerator.generate(data.sample(), data.collection(), usage, scenario.tenant()));
         }
         Map<ShardKey, String> rejected = new LinkedHashMap<>();
         keys.forEach(key -> KeyRules.violation(key, data.sample(), data.collection())
                 .ifPresent(reason -> rejected.put(key, reason)));
         keys.removeAll(rejected.keySet());
+        keys.forEach(key -> KeyRules.conflictingIndexes(key, data.collection(), scenario.target())
+                .forEach(index -> rejected.putIfAbsent(key, KeyRules.describeConflict(index))));
 
         AtomicInteger done = new AtomicInteger();
-        List<Candidate> candidates = keys.stream()
-                .gather(Gatherers.mapConcurrent(MAX_PARALLEL, key -> {
-                    Measures measures = Measures.of(key.withHashVersion(HashVersion.V2), data, scenario);
-                    progress.update("Simulating keys", done.incrementAndGet(), keys.size());
-                    return Scorer.score(measures, data, scenario, usage);
-                }))
+        Function<ShardKey, Candidate> evaluate = key -> {
+            Candidate worst = worstCase(key.withHashVersion(HashVersion.V2), data, order, scenario, usage);
+            progress.update("Simulating keys", done.incrementAndGet(), keys.size());
+            return worst;
+        };
+        List<Candidate> ranked = (options.parallelism == 1
+                        ? keys.stream().map(evaluate)
+                        : keys.stream().gather(Gatherers.mapConcurrent(options.parallelism, evaluate)))
                 .sorted(Comparator.comparingDouble(Candidate::score).reversed())
                 .toList();
+        List<Candidate> possible = ranked.stream()
+                .filter(candidate -> !rejected.containsKey(candidate.key()))
+                .toList();
+        List<Candidate> blocked = ranked.stream()
+                .filter(candidate -> rejected.containsKey(candidate.key()))
+                .toList();
 
-        List<String> notes = new ArrayList<>(data.notes());
-        if (time.isEmpty()) {
-            notes.add("Inserts were simulated in " + order.basis()
-                    + ". If a field records the insertion time better, name it with --time.");
+        List<String> doubts = new ArrayList<>(order.doubts());
+        doubts.addAll(Caveats.doubts(data, scenario));
+        possible.stream()
+                .limit(1)
+                .flatMap(best -> best.key().fields().stream())
+                .filter(updates::isAssumedConstant)
+                .forEach(
+                        field -> doubts.add(
+                                "Updates that save whole objects assign " + Formats.name(field)
+                                        + ". They were assumed not to change it; a longer log, or a sample taken before the log, would settle this."));
+        List<String> notes = Stream.of(data.notes(), order.notes(), doubts, Caveats.of(data, scenario, usage, possible))
+                .flatMap(List::stream)
+                .toList();
+        return new Analysis(data, scenario, possible, blocked, rejected, requested, doubts, notes);
+    }
+
+    private static Candidate worstCase(
+            ShardKey key, Dataset data, InsertionOrder order, Scenario scenario, FieldUsage usage) {
+        Candidate worst = Scorer.score(Measures.of(key, data, scenario, Optional.empty()), data, scenario, usage);
+        for (Map.Entry<String, Sample> other : order.alternatives(key).entrySet()) {
+            Dataset reordered = data.with(other.getValue(), data.queries());
+            Candidate candidate = Scorer.score(
+                    Measures.of(key, reordered, scenario, Optional.of(other.getKey())), reordered, scenario, usage);
+            // A smaller difference is noise between two simulations.
+            worst = candidate.score() < 0.95 * worst.score() ? candidate : worst;
         }
-        notes.addAll(Caveats.of(data, scenario, usage, candidates));
-        return new Analysis(data, scenario, candidates, rejected, requested, notes);
+        return worst;
+    }
+
+    /** Returns the sample in the order that a candidate was rated by. */
+    public Sample sampleOf(Candidate candidate) {
+        return candidate
+                .measures()
+                .assumedRising()
+                .map(FieldPath::of)
+                .map(field -> data.sample()
+                        .withDocuments(data.sample().documents().stream()
+                                .sorted(Comparator.comparing(document -> document.get(field), ValueOrder.ORDER))
+                                .toList()))
+                .orElse(data.sample());
+    }
+
+    /** A log does not show the values that a join looks up, so they are taken from sampled documents. */
+    private static List<Query> withJoinValues(List<Query> queries, Sample sample) {
+        SplittableRandom random = new SplittableRandom(1);
+        return queries.stream()
+                .map(query -> query.join()
+                        .map(join -> {
+                            SampledDocument document = sample.documents()
+                                    .get(random.nextInt(sample.documents().size()));
+                            BsonDocument equalities = new BsonDocument();
+                            join.foreignFields()
+                                    .forEach(field -> equalities.put(
+                                            field, new BsonDocument("$eq", document.get(FieldPath.of(field)))));
+                            return query.withFilter(Filters.normalize(new Filter.And(
+                                    List.of(query.filter(), FilterParser.parse(equalities, Variables.NONE)))));
+                        })
+                        .orElse(query))
+                .toList();
     }
 
     private static void requireField(String option, FieldPath field, Sample sample) {

@@ -18,9 +18,7 @@ public record Candidate(Measures measures, List<Cost> costs) {
      * @param penalty the fraction of the score that it removes
      * @param explanation a clause that states the drawback with its measure
      */
-    public record Cost(String name, double penalty, String explanation) {}
-
-    private static final double PROBLEM_PENALTY = 0.15;
+    public record Cost(String name, double penalty, String explanation, boolean serious) {}
 
     public ShardKey key() {
         return measures.key();
@@ -37,6 +35,6 @@ public record Candidate(Measures measures, List<Cost> costs) {
 
     /** Returns the serious costs. */
     public List<Cost> problems() {
-        return costs.stream().filter(cost -> cost.penalty >= PROBLEM_PENALTY).toList();
+        return costs.stream().filter(Cost::serious).toList();
     }
 }

@@ -68,8 +68,7 @@ final class CandidateGenerator {
                                 .filter(current::isHashed)
                                 .findFirst()
                                 .orElse(RANGED)));
-        // A possible key is a prefix of every unique index, so the first one supplies them all.
-        collection.uniqueIndexes().stream().findFirst().ifPresent(index -> {
+        collection.uniqueIndexes().stream().limit(MAX_COMBINATIONS).forEach(index -> {
             List<String> fields = List.copyOf(index.getDocument("key").keySet());
             for (int length = 1; length <= fields.size(); length++) {
                 add(fields.subList(0, length), RANGED);

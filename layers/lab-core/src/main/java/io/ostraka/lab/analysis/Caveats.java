@@ -17,7 +17,8 @@ final class Caveats {
 
     private Caveats() {}
 
-    static List<String> of(Dataset data, Scenario scenario, FieldUsage usage, List<Candidate> candidates) {
+    /** Returns the gaps that could change the recommendation. */
+    static List<String> doubts(Dataset data, Scenario scenario) {
         List<String> notes = new ArrayList<>();
         List<SampledDocument> documents = data.sample().documents();
         if (data.queries().isEmpty()) {
@@ -33,6 +34,24 @@ final class Caveats {
                     + " shards: chance alone makes shards look uneven. Use at least " + Formats.count(needed)
                     + " documents.");
         }
+        if (data.inserts() == 0 && !data.queries().isEmpty()) {
+            notes.add(
+                    "The workload shows no inserts, so each key is rated by the worse of 20% and 80% inserts. A log or a profile that includes them would settle this.");
+        }
+        if (data.collection().indexes().isEmpty()) {
+            notes.add(
+                    "The indexes are unknown. A unique index rules out most keys; use a dump with metadata, or declare it with --unique.");
+        }
+        return notes;
+    }
+
+    static List<String> of(Dataset data, Scenario scenario, FieldUsage usage, List<Candidate> candidates) {
+        List<String> notes = new ArrayList<>();
+        List<SampledDocument> documents = data.sample().documents();
+        if (!data.collection().globalIndexes().isEmpty()) {
+            notes.add(
+                    "Lookups by a global index count as broadcasts here; --database takes these indexes into account.");
+        }
         double resolution = (double) scenario.bytes() / documents.size() * ValueStatistics.MIN_REPEATS;
         if (resolution > scenario.chunkBytes()) {
             notes.add("The sample is too small to reveal every jumbo chunk below "
@@ -46,9 +65,7 @@ final class Caveats {
         if (scenario.bytes() < 3 * scenario.chunkBytes() * scenario.shards()) {
             notes.add("At this size there are too few chunks to balance; the collection may not need sharding.");
         }
-        if (data.collection().indexes().isEmpty()) {
-            notes.add("The indexes are unknown. A unique index rules out most keys; declare it with --unique.");
-        }
+
         scenario.tenant()
                 .filter(tenant -> documents.stream()
                                         .map(document -> document.get(tenant))
@@ -66,6 +83,7 @@ final class Caveats {
                         && KeyRules.absence(field, data.sample()).isPresent())
                 .forEach(field -> notes.add("No sampled document has the most queried field, " + Formats.name(field)
                         + ". Check that the queries belong to this collection."));
+
         if (!candidates.isEmpty() && mayRiseUnnoticed(candidates.getFirst(), documents.getLast())) {
             notes.add(
                     "The best key starts with a date that does not rise in this sample. If new documents get the current time, it creates a hot shard; rerun with --time.");

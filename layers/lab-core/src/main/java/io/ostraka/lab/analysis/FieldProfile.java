@@ -6,6 +6,7 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +24,14 @@ final class FieldProfile {
     private static final int MAX_FIELDS = 1_000;
     private static final int MAX_DOCUMENTS = 5_000;
     private static final int MAX_KEY_BYTES = 64;
-    private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:.*)?");
+    private static final Pattern TIME_NAME = Pattern.compile(
+            "(.*[._@])?(?i:time|timestamp|ts|date|at|hour|day|week|month|year|bucket|epoch|created)|.*(At|Time|Timestamp|Date|Hour|Day|Week|Month|Bucket)");
 
     private final String path;
     private final int documents;
     private final Set<Integer> valueHashes = new HashSet<>();
     private int present;
-    private int dates;
+    private final Map<ValueKind, Integer> kinds = new EnumMap<>(ValueKind.class);
     private int fractions;
     private long bytes;
 
@@ -71,12 +73,7 @@ final class FieldProfile {
         present++;
         bytes += field.valueSize();
         valueHashes.add(value.hashCode());
-        dates += value.isDateTime()
-                        || value.isTimestamp()
-                        || (value.isString()
-                                && ISO_DATE.matcher(value.asString().getValue()).matches())
-                ? 1
-                : 0;
+        kinds.merge(ValueKind.of(value), 1, Integer::sum);
         fractions +=
                 value.isDecimal128() || (value.isDouble() && value.asDouble().getValue() % 1 != 0) ? 1 : 0;
     }
@@ -90,7 +87,31 @@ final class FieldProfile {
     }
 
     boolean isDate() {
-        return dates >= 0.99 * documents;
+        return is(ValueKind.DATE);
+    }
+
+    boolean is(ValueKind kind) {
+        return share(kind) >= 0.99;
+    }
+
+    double share(ValueKind kind) {
+        return (double) kinds.getOrDefault(kind, 0) / documents;
+    }
+
+    /** Returns whether the values or the name indicate a point in time. */
+    boolean isTime() {
+        return share(ValueKind.DATE) > 0.5
+                || (share(ValueKind.UNKNOWN) > 0.5 && TIME_NAME.matcher(path).matches());
+    }
+
+    /** Returns whether the values could come from a clock or a counter. Few, often repeated values are categories. */
+    boolean mayRise() {
+        return distinct() > 1
+                && (isTime()
+                        || (distinct() >= 0.2 * present
+                                && fractions == 0
+                                && share(ValueKind.TEXT) < 0.5
+                                && !is(ValueKind.RANDOM_ID)));
     }
 
     boolean isUnique() {

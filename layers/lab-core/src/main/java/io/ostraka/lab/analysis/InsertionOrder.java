@@ -1,6 +1,5 @@
 package io.ostraka.lab.analysis;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
@@ -9,105 +8,291 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.simulation.SortedKeys;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonObjectId;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The sample in the order in which its documents were probably inserted.
- *
- * @param basis the evidence for the order, for the report
- */
+/** The most probable order in which a sample was inserted, and the other orders that the evidence allows. */
 @NullMarked
-record InsertionOrder(Sample sample, String basis) {
+final class InsertionOrder {
     private static final FieldPath ID = FieldPath.of("_id");
     private static final Pattern CREATION_NAME =
-            Pattern.compile("(?i)(.*\\.)?(.*(creat|insert).*|@?timestamp|time|ts|date|at)");
-    private static final long FIRST_OBJECT_ID_SECONDS =
-            Instant.parse("2009-01-01T00:00:00Z").getEpochSecond();
+            Pattern.compile("(?i)(meta\\w*\\.|audit\\.)?_?(date_?)?(creat|insert)[^.]*");
+    private static final Pattern EVENT_NAME = Pattern.compile("(?i)(.*\\.)?(@?timestamp|time|ts|date|at)");
+    private static final int MIN_OBSERVED_INSERTS = 200;
+    private static final double SAME_ORDER = 0.98;
 
-    static InsertionOrder infer(Sample sample, Optional<FieldPath> time) {
+    private final Map<String, FieldProfile> profiles;
+    private final Map<String, Optional<Sample>> alternatives = new ConcurrentHashMap<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> doubts = new ArrayList<>();
+    private final boolean declared;
+    private Sample sample;
+    private boolean certain;
+
+    /** Infers the order, unless {@code time} names the field that gives it. */
+    InsertionOrder(Sample input, Optional<FieldPath> time) {
+        profiles = FieldProfile.of(input);
+        declared = time.isPresent();
+        List<SampledDocument> recent = input.recentInserts();
+        sample = recent.size() < MIN_OBSERVED_INSERTS
+                        || Imports.sortField(recent, profiles.values()).isPresent()
+                ? input.withRecentInserts(List.of())
+                : input;
         if (time.isPresent()) {
-            return by(sample, time.get());
+            sample = sample.withDocuments(byTime(time.get().text()));
+            certain = true;
+        } else if (!orderByClock()) {
+            guessOrder();
         }
-        if (sample.documents().stream().allMatch(document -> isGenerated(document.get(ID)))) {
-            return by(sample, ID);
+        addMissingIds();
+        if (!sample.recentInserts().isEmpty()) {
+            notes.add("The latest period was measured on " + Formats.count(recent.size())
+                    + " inserts from the server's change stream.");
         }
-        List<String> dates = FieldProfile.of(sample).values().stream()
-                .filter(field -> field.isDate() && field.distinct() > 1)
-                .sorted(Comparator.comparingInt(field -> -field.distinct()))
-                .map(FieldProfile::path)
-                .toList();
-        Optional<String> created =
-                dates.stream().filter(CREATION_NAME.asMatchPredicate()).findFirst();
-        boolean sequentialIds = sample.documents().stream()
-                .allMatch(document ->
-                        document.get(ID).isNumber() || document.get(ID).isObjectId());
-        boolean confirmed = sample.naturalOrder() && sequentialIds && correlation(sample, "_id") > 0.9;
-        if (created.isPresent() && !confirmed) {
-            return by(sample, FieldPath.of(created.get()));
-        }
-        if (sample.naturalOrder()) {
-            return new InsertionOrder(sample, "the order of the input");
-        }
-        if (sequentialIds) {
-            return by(sample, ID);
-        }
-        if (!dates.isEmpty()) {
-            return by(sample, FieldPath.of(dates.getFirst()));
-        }
-        List<SampledDocument> shuffled = new ArrayList<>(sample.documents());
-        Collections.shuffle(shuffled, new SplittableRandom(1));
-        return new InsertionOrder(sample.withDocuments(shuffled), "a random order, so rising keys cannot be detected");
     }
 
-    /** Returns the sample with a rising ObjectId in each document that has no {@code _id}, as an insert would add. */
-    Sample withIds() {
+    Sample sample() {
+        return sample;
+    }
+
+    List<String> doubts() {
+        return doubts;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+
+    /** Returns the sample in the order of each field of the key that may rise unnoticed. */
+    Map<String, Sample> alternatives(ShardKey key) {
+        Map<String, Sample> orders = new LinkedHashMap<>();
+        for (int i = 0; i < key.size(); i++) {
+            FieldProfile field = profiles.get(key.fields().get(i));
+            // Hashing spreads a rising value, unless many documents share it, as they share a day.
+            if (field != null && (!key.isHashed(i) || (field.isTime() && !field.isUnique()))) {
+                alternatives
+                        .computeIfAbsent(field.path(), _ -> alternative(field))
+                        .ifPresent(order -> orders.put(field.path(), order));
+            }
+        }
+        return orders;
+    }
+
+    private Optional<Sample> alternative(FieldProfile field) {
+        return mayRiseUnnoticed(field) && correlation(sample.documents(), field.path()) < SAME_ORDER
+                ? Optional.of(sample.withDocuments(byValue(field.path())))
+                : Optional.empty();
+    }
+
+    private boolean mayRiseUnnoticed(FieldProfile field) {
+        if (!sample.recentInserts().isEmpty()) {
+            return wasSeenRising(field);
+        }
+        if (field.isUnique() && field.share(ValueKind.CYCLIC_ID) > 0.1) {
+            return true;
+        }
+        return !declared
+                && field.mayRise()
+                && (!certain || field.path().equals("_id") || (field.isTime() && nameRank(field) < 2));
+    }
+
+    private boolean wasSeenRising(FieldProfile field) {
+        return !sample.recentInserts().isEmpty()
+                && field.mayRise()
+                && correlation(sample.recentInserts(), field.path()) > ValueStatistics.MONOTONIC_CORRELATION;
+    }
+
+    /** Rates how well a name fits the time of insertion; lower is better. */
+    private static int nameRank(FieldProfile field) {
+        if (field.path().equals("_id")) {
+            return -1;
+        }
+        if (CREATION_NAME.matcher(field.path()).matches()) {
+            return 0;
+        }
+        return EVENT_NAME.matcher(field.path()).matches() ? 1 : 2;
+    }
+
+    private boolean isClock(FieldProfile field) {
+        if (field.path().equals("_id") && (field.is(ValueKind.TIME_ID) || field.is(ValueKind.CYCLIC_ID))) {
+            return true;
+        }
+        return (field.distinct() > 1
+                        && field.isTime()
+                        && (field.isDate() || field.is(ValueKind.UNKNOWN))
+                        && nameRank(field) < 2)
+                || (field.isUnique() && wasSeenRising(field));
+    }
+
+    /** Uses the best field that records the time of insertion and was not assigned by an import. */
+    private boolean orderByClock() {
+        List<FieldProfile> clocks = profiles.values().stream()
+                .filter(this::isClock)
+                .sorted(Comparator.comparingInt(InsertionOrder::nameRank).thenComparingInt(field -> -field.distinct()))
+                .toList();
+        SequencedMap<String, List<Imports.Span>> imported = new LinkedHashMap<>();
+        for (FieldProfile clock : clocks) {
+            List<SampledDocument> ordered = byTime(clock.path());
+            List<Imports.Span> spans = Imports.find(ordered, FieldPath.of(clock.path()), profiles.values());
+            if (spans.isEmpty()) {
+                certain = nameRank(clock) <= 0
+                        || (sample.naturalOrder() && correlation(sample.documents(), clock.path()) > SAME_ORDER);
+                adopt(
+                        Imports.shuffle(ordered, List.of(), imported.keySet()),
+                        "the order of " + Formats.name(clock.path()));
+                return true;
+            }
+            if (imported.isEmpty()) {
+                noteImport(clock.path(), spans);
+            }
+            imported.put(clock.path(), spans);
+        }
+        if (imported.isEmpty()) {
+            return false;
+        }
+        var first = imported.firstEntry();
+        certain = first.getValue().getLast().to() < 0.8 * sample.documents().size();
+        adopt(
+                Imports.shuffle(byTime(first.getKey()), first.getValue(), imported.keySet()),
+                "the order of " + Formats.name(first.getKey()) + ", with the imported documents shuffled");
+        return true;
+    }
+
+    private void noteImport(String clock, List<Imports.Span> spans) {
+        double share =
+                spans.stream().mapToDouble(span -> span.to() - span.from()).sum()
+                        / sample.documents().size();
+        doubts.add(Formats.percent(share) + " of the documents look like an import sorted by "
+                + Formats.name(spans.getFirst().field())
+                + ", so their order was ignored. If the application inserts like that, pass --time "
+                + Formats.name(clock) + ".");
+        if (share > 0.99) {
+            sample = sample.withRecentInserts(List.of());
+        }
+    }
+
+    private void guessOrder() {
+        List<SampledDocument> input = sample.documents();
+        List<FieldProfile> rising = profiles.values().stream()
+                .filter(FieldProfile::mayRise)
+                .sorted(Comparator.comparingInt(InsertionOrder::nameRank).thenComparingInt(field -> -field.distinct()))
+                .toList();
+        // Documents without an _id have not been stored yet, so the input's order is their only one.
+        certain = sample.naturalOrder() && !profiles.containsKey("_id");
+        Optional<String> counter = rising.stream()
+                .filter(field -> field.isUnique() || field.isDate())
+                .map(FieldProfile::path)
+                .findFirst();
+        if (certain || (sample.naturalOrder() && counter.isEmpty())) {
+            adoptUnlessSorted(input, "the order of the input", List.of());
+        } else if (counter.isPresent()) {
+            // Two fields that rise together are better evidence than any single one.
+            String field = rising.stream()
+                    .limit(8)
+                    .map(FieldProfile::path)
+                    .filter(each -> hasCompanion(each, rising))
+                    .findFirst()
+                    .orElse(counter.get());
+            adoptUnlessSorted(byValue(field), "the order of " + Formats.name(field), List.of(field));
+        } else {
+            adopt(shuffled(input), "a random order");
+        }
+    }
+
+    private boolean hasCompanion(String field, List<FieldProfile> rising) {
+        List<SampledDocument> ordered = byValue(field);
+        return rising.stream()
+                .limit(8)
+                .anyMatch(other -> !other.path().equals(field)
+                        && correlation(ordered, other.path()) > ValueStatistics.MONOTONIC_CORRELATION);
+    }
+
+    private void adoptUnlessSorted(List<SampledDocument> ordered, String basis, List<String> counters) {
+        // Without times, an import shows only as a prefix that is sorted by something else.
+        for (int tenths = 10; tenths > 5; tenths--) {
+            int end = (int) ((long) ordered.size() * tenths / 10);
+            Optional<String> sorted = Imports.sortField(ordered.subList(0, end), profiles.values());
+            if (sorted.isPresent()) {
+                certain = false;
+                adopt(
+                        Imports.shuffle(ordered, List.of(new Imports.Span(0, end, sorted.get())), counters),
+                        basis + ", after shuffling what looks like an import sorted by " + Formats.name(sorted.get()));
+                return;
+            }
+        }
+        adopt(ordered, basis);
+    }
+
+    private static List<SampledDocument> shuffled(List<SampledDocument> documents) {
+        return Imports.shuffle(documents, List.of(new Imports.Span(0, documents.size(), "")), List.of());
+    }
+
+    private void adopt(List<SampledDocument> documents, String basis) {
+        sample = sample.withDocuments(documents);
+        if (certain || !sample.recentInserts().isEmpty()) {
+            notes.add("Inserts were simulated in " + basis
+                    + ". If a field records the insertion time better, name it with --time.");
+        } else {
+            doubts.add(
+                    "The insertion order is uncertain. Each key is rated by the worst of the plausible orders, starting from "
+                            + basis
+                            + ". To settle it, name a creation time with --time, or use --uri while the application inserts.");
+        }
+    }
+
+    /** Gives each document without an {@code _id} a rising ObjectId, as an insert would. */
+    private void addMissingIds() {
         List<SampledDocument> documents = new ArrayList<>();
         for (SampledDocument document : sample.documents()) {
             documents.add(
                     document.fields().find("_id") != null
                             ? document
-                            : new SampledDocument(
-                                    RawDocument.of(document.fields()
-                                            .toBson()
-                                            .append(
-                                                    "_id",
-                                                    new BsonObjectId(new ObjectId(ByteBuffer.allocate(12)
-                                                            .putInt(documents.size())
-                                                            .array())))),
-                                    document.bytes()));
+                            : document.with(
+                                    ID,
+                                    new BsonObjectId(new ObjectId(ByteBuffer.allocate(12)
+                                            .putInt(documents.size())
+                                            .array()))));
         }
-        return sample.withDocuments(documents);
+        sample = sample.withDocuments(documents);
     }
 
-    private static boolean isGenerated(BsonValue id) {
-        return id.isObjectId() && id.asObjectId().getValue().getTimestamp() >= FIRST_OBJECT_ID_SECONDS;
+    private static double correlation(List<SampledDocument> documents, String field) {
+        return Math.abs(
+                new SortedKeys(ShardKey.parse(new BsonDocument(field, new BsonInt32(1))), documents).correlation());
     }
 
-    private static double correlation(Sample sample, String field) {
-        return new SortedKeys(ShardKey.parse(new BsonDocument(field, new BsonInt32(1))), sample.documents())
-                .correlation();
+    private List<SampledDocument> byTime(String field) {
+        FieldProfile profile = profiles.get(field);
+        return profile != null && profile.is(ValueKind.CYCLIC_ID)
+                ? sorted(field, value -> new BsonInt64(ValueKind.millis(value).orElse(0)))
+                : byValue(field);
     }
 
-    private static InsertionOrder by(Sample sample, FieldPath field) {
-        List<SampledDocument> sorted = sample.documents().stream()
-                .map(document -> Map.entry(document.get(field), document))
+    private List<SampledDocument> byValue(String field) {
+        return sorted(field, value -> value);
+    }
+
+    private List<SampledDocument> sorted(String field, UnaryOperator<BsonValue> sortKey) {
+        FieldPath path = FieldPath.of(field);
+        return sample.documents().stream()
+                .map(document -> Map.entry(sortKey.apply(document.get(path)), document))
                 .sorted(Map.Entry.comparingByKey(ValueOrder.ORDER))
                 .map(Map.Entry::getValue)
                 .toList();
-        return new InsertionOrder(sample.withDocuments(sorted), "the order of " + Formats.name(field.text()));
     }
 }

@@ -5,10 +5,12 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.ShardedUniqueness;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -19,9 +21,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds the reason why a collection cannot be sharded by a key. */
 @NullMarked
-final class KeyRules {
+public final class KeyRules {
     private KeyRules() {}
 
+    /** Returns a reason that no change to the indexes can remove. */
     static Optional<String> violation(ShardKey key, Sample sample, CollectionInfo collection) {
         if (BsonBoolean.TRUE.equals(collection.options().get("capped"))) {
             return Optional.of("a capped collection cannot be sharded");
@@ -29,11 +32,10 @@ final class KeyRules {
         return key.fields().stream()
                 .flatMap(field -> unusableValue(field, sample).or(() -> absence(field, sample)).stream())
                 .findFirst()
-                .or(() -> uniqueConflict(key, collection))
                 .or(() -> timeSeriesConflict(key, collection.options()));
     }
 
-    static Optional<String> unusableValue(String field, Sample sample) {
+    public static Optional<String> unusableValue(String field, Sample sample) {
         FieldPath path = FieldPath.of(field);
         return IntStream.rangeClosed(1, path.length())
                 .mapToObj(length -> path.prefix(length).text())
@@ -43,7 +45,7 @@ final class KeyRules {
                         + sample.unusablePaths().get(prefix) + " in at least one document");
     }
 
-    static Optional<String> absence(String field, Sample sample) {
+    public static Optional<String> absence(String field, Sample sample) {
         FieldPath path = FieldPath.of(field);
         return sample.documents().stream()
                         .allMatch(document -> document.get(path).isNull())
@@ -51,24 +53,31 @@ final class KeyRules {
                 : Optional.empty();
     }
 
-    private static Optional<String> uniqueConflict(ShardKey key, CollectionInfo collection) {
-        for (BsonDocument index : collection.uniqueIndexes()) {
-            BsonDocument pattern = index.getDocument("key");
-            BsonDocument spec = new BsonDocument("key", pattern).append("name", new BsonString("unique"));
-            if (index.isDocument("collation")) {
-                spec.put(
-                        "collation",
-                        Query.portableCollation(index.getDocument("collation")).toBson());
-            }
-            IndexDefinition definition = IndexDefinition.parse(RawDocument.of(spec));
-            if (!pattern.keySet().equals(Set.of("_id")) && !ShardedUniqueness.isEnforceable(definition, key)) {
-                return Optional.of("the unique index " + Formats.shell(pattern)
-                        + (definition.collation().isSimple()
-                                ? " does not start with the key's fields"
-                                : " has a non-simple collation"));
-            }
+    /** Returns the unique indexes that shards cannot enforce under a key. */
+    public static List<BsonDocument> conflictingIndexes(ShardKey key, CollectionInfo collection, Product target) {
+        return collection.uniqueIndexes().stream()
+                .filter(index -> !index.getDocument("key").keySet().equals(Set.of("_id"))
+                        && !(target == Product.OSTRAKA
+                                && collection.globalIndexes().contains(index))
+                        && !ShardedUniqueness.isEnforceable(definition(index), key))
+                .toList();
+    }
+
+    static String describeConflict(BsonDocument index) {
+        return "the unique index " + Formats.shell(index.getDocument("key"))
+                + (definition(index).collation().isSimple()
+                        ? " does not start with the key's fields"
+                        : " has a non-simple collation");
+    }
+
+    private static IndexDefinition definition(BsonDocument index) {
+        BsonDocument spec = new BsonDocument("key", index.getDocument("key")).append("name", new BsonString("unique"));
+        if (index.isDocument("collation")) {
+            spec.put(
+                    "collation",
+                    Query.portableCollation(index.getDocument("collation")).toBson());
         }
-        return Optional.empty();
+        return IndexDefinition.parse(RawDocument.of(spec));
     }
 
     private static Optional<String> timeSeriesConflict(ShardKey key, BsonDocument options) {

@@ -25,9 +25,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Everything measured for one key.
  *
- * @param keyUpdateShare the share of queries that assign to a key field
+ * @param keyUpdateShare the share of queries that change a key field
  * @param rejectedUpsertShare the share of queries that are multi-document upserts without the whole key
  * @param tenantsAffected the share of tenants with data on a shard, averaged over the shards that hold data
+ * @param assumedRising the field whose order was simulated, if that is a worst case and not the probable order
  */
 @NullMarked
 public record Measures(
@@ -37,16 +38,19 @@ public record Measures(
         QueryRouting routing,
         double keyUpdateShare,
         double rejectedUpsertShare,
-        Optional<Double> tenantsAffected) {
-    static Measures of(ShardKey key, Dataset data, Scenario scenario) {
+        Optional<Double> tenantsAffected,
+        ShardLoad load,
+        Optional<String> assumedRising) {
+    static Measures of(ShardKey key, Dataset data, Scenario scenario, Optional<String> assumedRising) {
         SortedKeys keys = new SortedKeys(key, data.sample().documents());
         Growth growth = Growth.simulate(key, data.sample(), keys, scenario);
         List<FieldPath> paths = key.fields().stream().map(FieldPath::of).toList();
+        QueryRouting routing = QueryRouting.of(growth.table(), data.collection(), data.queries(), scenario.shards());
         return new Measures(
                 key,
                 ValueStatistics.of(key, data.sample(), keys, scenario),
                 growth,
-                QueryRouting.of(growth.table(), data.collection(), data.queries(), scenario.shards()),
+                routing,
                 share(data.queries(), query -> query.write() && paths.stream().anyMatch(query::modifies)),
                 share(
                         data.queries(),
@@ -54,7 +58,9 @@ public record Measures(
                                 && !FilterBounds.equalities(query.filter())
                                         .keySet()
                                         .containsAll(paths)),
-                scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())));
+                scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())),
+                ShardLoad.of(growth, routing.all(), data, scenario.shards()),
+                assumedRising);
     }
 
     public double largestDataShare() {

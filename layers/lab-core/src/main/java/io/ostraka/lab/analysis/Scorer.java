@@ -20,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 /** Turns measures into penalties. The weights are listed in {@code docs/shard-key-lab.md}. */
 @NullMarked
 final class Scorer {
+    private static final double SERIOUS_PENALTY = 0.15;
+    private static final double SERIOUS_OVERLOAD = 0.2;
+
     private final Measures measures;
     private final Dataset data;
     private final Scenario scenario;
@@ -44,16 +47,10 @@ final class Scorer {
     }
 
     private void scoreDistribution() {
-        Growth growth = measures.growth();
+
         ValueStatistics values = measures.values();
         int documents = data.sample().documents().size();
-        add(
-                "hot shard",
-                0.75
-                        * overload(
-                                growth.hottestInsertShare(),
-                                documents / 2 / growth.insertShares().size()),
-                "one shard at a time takes " + percent(growth.hottestInsertShare()) + " of the inserts");
+        scoreInserts();
         add(
                 "uneven data",
                 0.6 * overload(measures.largestDataShare(), documents / 2),
@@ -79,6 +76,35 @@ final class Scorer {
                 percent(values.missingShare()) + " of the documents lack a key field");
     }
 
+    private void scoreInserts() {
+        Growth growth = measures.growth();
+        int perPeriod =
+                data.sample().documents().size() / 2 / growth.insertShares().size();
+        double average = overload(growth.hottestInsertShare(), perPeriod);
+        double latest = overload(growth.latestInsertShare(), growth.latestInserts(data.sample()));
+        double penalty = measures.load().penalty(measures.load().hotInserts());
+        // A hot shard also limits future growth, even if inserts are rare today.
+        add(
+                "hot shard",
+                1 - (1 - penalty) * (1 - 0.1 * average),
+                (latest > average + 0.1
+                                ? "one shard now takes " + percent(growth.latestInsertShare())
+                                : "one shard at a time takes " + percent(growth.hottestInsertShare()))
+                        + " of the inserts"
+                        + measures.assumedRising()
+                                .map(field -> " if " + Formats.name(field) + " rises")
+                                .orElse(""),
+                Math.max(average, latest) >= SERIOUS_OVERLOAD);
+        if (Math.max(average, latest) < SERIOUS_OVERLOAD
+                && overload(growth.worstInsertShare(), perPeriod / 3) >= 2 * SERIOUS_OVERLOAD) {
+            add(
+                    "insert bursts",
+                    0.03,
+                    "one shard took " + percent(growth.worstInsertShare()) + " of the inserts in the worst period",
+                    true);
+        }
+    }
+
     private void scoreQueries() {
         QueryRouting.Tally all = measures.routing().all();
         if (all.count() == 0) {
@@ -87,13 +113,15 @@ final class Scorer {
         int owners = measures.growth().table().shards().size();
         add(
                 "scatter-gather",
-                owners == 1 ? 0 : 0.6 * (all.meanShards() - 1) / (owners - 1),
+                measures.load().penalty(measures.load().scatterGather()),
                 "a query reaches " + Formats.decimal(all.meanShards()) + " shards on average, and "
-                        + percent(1 - all.singleShardShare()) + " reach more than one");
+                        + percent(1 - all.singleShardShare()) + " reach more than one",
+                all.meanShards() - 1 >= 0.25 * (owners - 1));
         add(
                 "hot queries",
-                0.3 * overload(all.hottestShare(), all.count()),
-                "one shard serves " + percent(all.hottestShare()) + " of the reads, updates and deletes");
+                measures.load().penalty(measures.load().hotQueries()),
+                "one shard serves " + percent(all.hottestShare()) + " of the reads, updates and deletes",
+                overload(all.hottestShare(), all.count()) >= SERIOUS_OVERLOAD);
         add(
                 "merge sorts",
                 0.05 * all.mergeSortShare(),
@@ -101,9 +129,10 @@ final class Scorer {
         if (measures.keyUpdateShare() > 0) {
             add(
                     "key updates",
-                    0.2 + 0.6 * Math.sqrt(measures.keyUpdateShare()),
+                    0.05 + 0.75 * Math.sqrt(measures.keyUpdateShare()),
                     percent(measures.keyUpdateShare())
-                            + " of the queries update a key field, which can move a document to another shard");
+                            + " of the queries change a key field, which can move a document to another shard",
+                    true);
         }
         if (measures.rejectedUpsertShare() > 0) {
             add(
@@ -168,8 +197,12 @@ final class Scorer {
     }
 
     private void add(String name, double penalty, String explanation) {
+        add(name, penalty, explanation, penalty >= SERIOUS_PENALTY);
+    }
+
+    private void add(String name, double penalty, String explanation, boolean serious) {
         if (penalty > 0) {
-            costs.add(new Candidate.Cost(name, penalty, explanation));
+            costs.add(new Candidate.Cost(name, penalty, explanation, serious));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.ostraka.lab.input.QuerySampler;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.report.JsonReport;
@@ -80,8 +81,13 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     shards,
                     Math.max(MIN_PROJECTED_BYTES, data.sample().collectionBytes()),
                     ShardingSettings.DEFAULT_CHUNK_BYTES,
-                    Optional.empty());
-            return Analysis.run(data, scenario, List.of(), true, Optional.empty(), (_, _, _) -> operation.checkAlive());
+                    Optional.empty(),
+                    Product.OSTRAKA);
+            return Analysis.run(
+                    data,
+                    scenario,
+                    new Analysis.Options(List.of(), true, Optional.empty(), 1),
+                    (_, _, _) -> operation.checkAlive());
         }
 
         private CollectionInfo metadata() {

@@ -4,9 +4,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
-import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -50,11 +50,19 @@ public final class Diagnostics {
 
     /** Combines the finished samplers' results with the notes about them. */
     public Dataset dataset(CollectionInfo collection, Sample sample, QuerySampler queries) {
-        List<Query> sampled = queries.finish();
+        return queries.finish(collection, sample);
+    }
+
+    long skipped() {
+        return skipped;
+    }
+
+    public List<String> notes() {
+        List<String> all = new ArrayList<>(new LinkedHashSet<>(notes));
         if (skipped > 0) {
-            note("Skipped " + Formats.count(skipped) + " unreadable "
+            all.add("Skipped " + Formats.count(skipped) + " unreadable "
                     + (skipped == 1 ? "line or record." : "lines or records."));
         }
-        return new Dataset(collection, sample, sampled, queries.total(), skipped, List.copyOf(notes));
+        return all;
     }
 }

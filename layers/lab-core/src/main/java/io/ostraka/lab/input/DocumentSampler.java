@@ -3,16 +3,20 @@ package io.ostraka.lab.input;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -24,12 +28,24 @@ public final class DocumentSampler {
     private static final long MAX_BYTES = 128L << 20;
     private static final int MAX_VALUE_LENGTH = 200;
     private static final int MAX_UNUSABLE_PATHS = 10_000;
+    private static final int MAX_SCALARS = 64;
 
     private final Reservoir<SampledDocument> reservoir;
     private final Map<String, String> unusable = new TreeMap<>();
 
+    private final int size;
+
     public DocumentSampler(int size) {
-        reservoir = new Reservoir<>(size, MAX_BYTES);
+        this(size, MAX_BYTES);
+    }
+
+    DocumentSampler(int size, long maxBytes) {
+        this.size = size;
+        reservoir = new Reservoir<>(size, maxBytes);
+    }
+
+    public int size() {
+        return size;
     }
 
     /** Counts the next document and returns true if it is not needed for the sample. */
@@ -46,18 +62,64 @@ public final class DocumentSampler {
         reservoir.add(new SampledDocument(reduced, document.size()), reduced.size());
     }
 
+    /** Reduces a document without adding it to a sample. */
+    public static SampledDocument reduced(RawDocument document) {
+        return new SampledDocument(new DocumentSampler(1).reduce(document, "").compact(), document.size());
+    }
+
+    /** Returns whether a sample would keep the value unchanged. */
+    static boolean isShortScalar(BsonValue value) {
+        return !value.isArray()
+                && !value.isDocument()
+                && !value.isRegularExpression()
+                && !value.isJavaScript()
+                && !value.isJavaScriptWithScope()
+                && shorten(value).equals(value);
+    }
+
+    /** Returns the first short scalars of a document, by path. */
+    static Map<FieldPath, BsonValue> scalars(BsonDocument document) {
+        Map<FieldPath, BsonValue> values = new LinkedHashMap<>();
+        collectScalars(document, "", values);
+        return values;
+    }
+
+    private static void collectScalars(BsonDocument document, String prefix, Map<FieldPath, BsonValue> values) {
+        document.forEach((name, value) -> {
+            if (name.isEmpty()
+                    || name.contains("$")
+                    || name.startsWith(".")
+                    || name.endsWith(".")
+                    || name.contains("..")
+                    || values.size() >= MAX_SCALARS) {
+                return;
+            }
+            if (value.isDocument()) {
+                collectScalars(value.asDocument(), prefix + name + ".", values);
+            } else if (isShortScalar(value)) {
+                values.put(FieldPath.of(prefix + name), value);
+            }
+        });
+    }
+
     public long seen() {
         return reservoir.seen();
     }
 
     public Sample finish(String source, long total, boolean naturalOrder) {
-        List<SampledDocument> documents = reservoir.values();
-        if (documents.size() < 2) {
-            throw new LabException(
-                    source + " has " + (documents.isEmpty() ? "no readable documents" : "only one document")
-                            + "; the lab needs at least two, and thousands for reliable advice");
-        }
-        return new Sample(documents, total, unusable, naturalOrder);
+        return tryFinish(total, naturalOrder).orElseThrow(() -> tooFew(source));
+    }
+
+    /** Returns the sample, unless it has fewer than two documents. */
+    public Optional<Sample> tryFinish(long total, boolean naturalOrder) {
+        return Optional.of(reservoir.values())
+                .filter(documents -> documents.size() > 1)
+                .map(documents -> new Sample(documents, total, unusable, naturalOrder, List.of()));
+    }
+
+    public LabException tooFew(String source) {
+        return new LabException(source + " has " + (seen() == 0 ? "no readable documents" : "only one document")
+                + "; the lab needs at least two, and thousands for reliable advice");
     }
 
     /** Empties arrays, and replaces the tail of a long value with a hash so that distinct values stay distinct. */

@@ -1,11 +1,13 @@
 package io.ostraka.lab.input;
 
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.NullMarked;
 public final class FileSource {
     /** Beyond this much input, only the sampled documents are parsed. */
     private static final long FULLY_PARSED_BYTES = 256L << 20;
+
+    static final String HOLDS_BUCKETS = "holds time series buckets; use --uri to read the measurements";
 
     private final Diagnostics diagnostics;
     private final ProgressListener progress;
@@ -42,8 +46,9 @@ public final class FileSource {
                 stem(file).matches("[^$.][^$]{0,150}") ? stem(file) : "collection");
     }
 
-    private static String stem(Path file) {
-        return String.valueOf(file.getFileName()).replaceFirst("(?i)(\\.(bson|jsonl?|ndjson|txt))?(\\.gz)?$", "");
+    static String stem(Path file) {
+        return String.valueOf(file.getFileName())
+                .replaceFirst("(?i)(\\.(bson|jsonl?|ndjson|txt|csv|tsv))?(\\.gz)?$", "");
     }
 
     private static Optional<Path> metadataFile(Path file) {
@@ -53,9 +58,11 @@ public final class FileSource {
                 .findFirst();
     }
 
-    public Sample documents(Path file, int sampleSize, boolean checkAll) {
-        DocumentSampler sampler = new DocumentSampler(sampleSize);
-        new RecordFile(file, diagnostics, progress).read((length, parser) -> {
+    /** Samples a file, and returns nothing if it has fewer than two documents. */
+    public Optional<Sample> documents(Path file, DocumentSampler sampler, boolean checkAll) {
+        bytesRead = 0;
+        unparsed = 0;
+        new RecordFile(file, diagnostics, progress).readDocuments((length, parser) -> {
             bytesRead += length;
             if (!checkAll && bytesRead > FULLY_PARSED_BYTES && sampler.trySkip()) {
                 unparsed++;
@@ -68,14 +75,23 @@ public final class FileSource {
                     Formats.count(unparsed)
                             + " documents outside the sample were counted but not parsed. Use --check-all to search them for arrays and invalid values.");
         }
-        return sampler.finish(file.toString(), sampler.seen(), true);
+        Optional<Sample> sample = sampler.tryFinish(sampler.seen(), true);
+        if (sample.isPresent() && isBucket(sample.get().documents().getFirst())) {
+            throw new LabException(file + " " + HOLDS_BUCKETS);
+        }
+        return sample;
     }
 
-    public void queries(Path file, QuerySampler sampler) {
-        long before = sampler.records();
+    private static boolean isBucket(SampledDocument document) {
+        return Stream.of("control.min", "control.max", "data")
+                .allMatch(path -> document.get(FieldPath.of(path)).isDocument());
+    }
+
+    public void queries(Path file, LogReader reader) {
+        long before = reader.records();
         new RecordFile(file, diagnostics, progress)
-                .read((_, parser) -> sampler.add(parser.get().toBson()));
-        if (sampler.records() == before) {
+                .read((_, parser) -> reader.add(parser.get().toBson()));
+        if (reader.records() == before) {
             throw new LabException(
                     file
                             + " has no readable queries; expected a JSON log (MongoDB 4.4 or later), profiler entries, sampled queries or command documents");
@@ -100,9 +116,7 @@ public final class FileSource {
                 .filter(_ -> indexes.isEmpty() && options.isEmpty())
                 .ifPresent(file -> diagnostics.note(
                         file + " lists no indexes and may be damaged. Name any unique indexes with --unique."));
-        if (options.containsKey("timeseries")) {
-            throw new LabException(documents + " holds time series buckets; use --uri to read the measurements");
-        }
+
         return new CollectionInfo(namespace, indexes, options, Optional.empty());
     }
 }

@@ -59,6 +59,14 @@ public final class NamespaceSelector {
         return Decision.IGNORE;
     }
 
+    /** Returns whether a namespace is the expected or the selected one. Inserts and joins select no other. */
+    boolean isChosen(String db, String name) {
+        boolean sameDatabase = db.isEmpty() || database.isEmpty() || db.equals(database);
+        return name.equals(expected.collection())
+                ? bestFit < 1 || sameDatabase
+                : name.equals(collection) && sameDatabase;
+    }
+
     /** Returns the selected namespace, or fails if several fit equally well. */
     public Namespace selected() {
         Namespace selected =

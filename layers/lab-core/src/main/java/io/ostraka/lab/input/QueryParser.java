@@ -87,7 +87,18 @@ final class QueryParser {
                 collation,
                 variables,
                 AssignedPaths.of(first(statement, "u", "updateMods", "update"), filter),
-                BsonBoolean.TRUE.equals(statement.get("multi")) && BsonBoolean.TRUE.equals(statement.get("upsert"))));
+                BsonBoolean.TRUE.equals(statement.get("multi")) && BsonBoolean.TRUE.equals(statement.get("upsert")),
+                assignments(first(statement, "u", "updateMods", "update")),
+                Optional.empty()));
+    }
+
+    private static Query.Assignments assignments(BsonValue update) {
+        if (!(update instanceof BsonDocument document) || document.isEmpty()) {
+            return Query.Assignments.NONE;
+        }
+        boolean replacement = !document.getFirstKey().startsWith("$");
+        BsonDocument constants = replacement ? document : document.getDocument("$set", new BsonDocument());
+        return new Query.Assignments(DocumentSampler.scalars(constants), constants.size(), replacement);
     }
 
     /** Drops trailing stages that only MongoDB supports, since the start of a pipeline decides its routing. */
@@ -111,7 +122,7 @@ final class QueryParser {
                 .orElseGet(BsonDocument::new);
     }
 
-    private static String shape(BsonValue value) {
+    static String shape(BsonValue value) {
         return switch (value) {
             case BsonDocument document ->
                 new TreeMap<>(document)

@@ -47,9 +47,19 @@ final class RecordFile {
         this.progress = progress;
     }
 
+    /** Reads a collection's file, which may also be CSV. */
+    void readDocuments(Visitor visitor) {
+        read(visitor, true);
+    }
+
     void read(Visitor visitor) {
+        read(visitor, false);
+    }
+
+    private void read(Visitor visitor, boolean acceptCsv) {
         if (Files.isDirectory(path)) {
-            throw new LabException(path + " is a directory; name one collection's file, such as dump/shop/orders.bson");
+            throw new LabException(path
+                    + " is a directory; name one collection's file, such as dump/shop/orders.bson, or pass --database");
         }
         if (!Files.exists(path)) {
             throw new LabException("cannot read " + path + ": no such file");
@@ -63,6 +73,8 @@ final class RecordFile {
                 readBson(in, visitor);
             } else if (looksBinary(in)) {
                 throw new LabException(path + " is not JSON text and does not start with a valid BSON document");
+            } else if (acceptCsv && CsvRecords.isCsv(path, start(in))) {
+                new CsvRecords(path, diagnostics).read(reader(in), start(in), visitor);
             } else {
                 readJson(in, visitor);
             }
@@ -90,7 +102,7 @@ final class RecordFile {
 
     /** Detects binary data by its control characters. A run of zeros, as log rotation leaves, does not count. */
     private static boolean looksBinary(InputStream in) throws IOException {
-        String start = new String(peek(in, SNIFFED_BYTES), charset(signature(in)));
+        String start = start(in);
         return start.chars().filter(c -> c > 0 && c < '\t').count() * 100 > start.length();
     }
 
@@ -167,14 +179,21 @@ final class RecordFile {
         }
     }
 
-    private void readJson(InputStream in, Visitor visitor) throws IOException {
-        Reader reader = new InputStreamReader(
+    private static String start(InputStream in) throws IOException {
+        return new String(peek(in, SNIFFED_BYTES), charset(signature(in)));
+    }
+
+    private static Reader reader(InputStream in) throws IOException {
+        return new InputStreamReader(
                 in,
                 charset(signature(in))
                         .newDecoder()
                         .onMalformedInput(CodingErrorAction.REPLACE)
                         .replaceWith(String.valueOf(JsonSplitter.UNDECODABLE)));
-        JsonSplitter json = new JsonSplitter(reader, (line, reason) -> diagnostics.skip(path + ":" + line, reason));
+    }
+
+    private void readJson(InputStream in, Visitor visitor) throws IOException {
+        JsonSplitter json = new JsonSplitter(reader(in), (line, reason) -> diagnostics.skip(path + ":" + line, reason));
         while (json.next()) {
             diagnostics.attempt(
                     () -> path + ":" + json.line(),

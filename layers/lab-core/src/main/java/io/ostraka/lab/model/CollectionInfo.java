@@ -28,6 +28,18 @@ public record CollectionInfo(
                 : Optional.empty();
     }
 
+    public List<BsonDocument> globalIndexes() {
+        return indexes.stream().filter(CollectionInfo::isGlobal).toList();
+    }
+
+    private static boolean isGlobal(BsonDocument index) {
+        return isSet(index, "global") || index.isDocument("global");
+    }
+
+    public boolean isTimeSeries() {
+        return options.containsKey("timeseries");
+    }
+
     public List<BsonDocument> uniqueIndexes() {
         return indexes.stream()
                 .filter(index -> isSet(index, "unique") || isSet(index, "prepareUnique"))

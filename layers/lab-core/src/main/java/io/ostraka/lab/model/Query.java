@@ -6,8 +6,10 @@ import io.ostraka.query.analysis.AssignedPaths;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param sort the sort fields
  * @param modified the paths that an update may change
  * @param multiUpsert whether this is an upsert with {@code multi: true}, which needs the whole shard key
+ * @param join the stage that sends this query, if it is part of an aggregation on some collection
  */
 @NullMarked
 public record Query(
@@ -27,7 +30,32 @@ public record Query(
         Optional<RawDocument> collation,
         Variables variables,
         List<FieldPath> modified,
-        boolean multiUpsert) {
+        boolean multiUpsert,
+        Assignments assignments,
+        Optional<Join> join) {
+
+    /**
+     * The short scalar constants that an update stores.
+     *
+     * @param fields the number of top-level fields that it sets to constants of any kind
+     */
+    public record Assignments(Map<FieldPath, BsonValue> values, int fields, boolean replacement) {
+        public static final Assignments NONE = new Assignments(Map.of(), 0, false);
+    }
+
+    public Query withFilter(Filter replacement) {
+        return new Query(
+                shape, write, replacement, sort, collation, variables, modified, multiUpsert, assignments, join);
+    }
+
+    public Query withModified(List<FieldPath> paths) {
+        return new Query(shape, write, filter, sort, collation, variables, paths, multiUpsert, assignments, join);
+    }
+
+    public boolean isDelete() {
+        return shape.startsWith("delete ");
+    }
+
     /** Drops the ICU version, which differs between servers and does not affect routing. */
     public static RawDocument portableCollation(BsonDocument collation) {
         BsonDocument copy = new BsonDocument();

@@ -10,10 +10,20 @@ import org.jspecify.annotations.NullMarked;
  * @param total the number of documents that the sample was drawn from
  * @param unusablePaths paths at which some document holds a value that no shard key allows, with its description
  * @param naturalOrder whether the source's order may be the order of insertion
+ * @param recentInserts consecutive inserts that a live server reported, oldest first
  */
 @NullMarked
 public record Sample(
-        List<SampledDocument> documents, long total, Map<String, String> unusablePaths, boolean naturalOrder) {
+        List<SampledDocument> documents,
+        long total,
+        Map<String, String> unusablePaths,
+        boolean naturalOrder,
+        List<SampledDocument> recentInserts) {
+
+    public Sample withRecentInserts(List<SampledDocument> inserts) {
+        return new Sample(documents, total, unusablePaths, naturalOrder, inserts);
+    }
+
     public long bytes() {
         return documents.stream().mapToLong(SampledDocument::bytes).sum();
     }
@@ -24,6 +34,6 @@ public record Sample(
     }
 
     public Sample withDocuments(List<SampledDocument> replacement) {
-        return new Sample(replacement, total, unusablePaths, naturalOrder);
+        return new Sample(replacement, total, unusablePaths, naturalOrder, recentInserts);
     }
 }

@@ -11,4 +11,4 @@ import org.jspecify.annotations.NullMarked;
  * @param tenant the field that identifies a user or customer
  */
 @NullMarked
-public record Scenario(int shards, long bytes, long chunkBytes, Optional<FieldPath> tenant) {}
+public record Scenario(int shards, long bytes, long chunkBytes, Optional<FieldPath> tenant, Product target) {}

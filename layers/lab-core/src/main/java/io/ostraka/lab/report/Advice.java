@@ -3,29 +3,35 @@ package io.ostraka.lab.report;
 import static io.ostraka.lab.model.Formats.count;
 import static io.ostraka.lab.model.Formats.percent;
 
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.analysis.Broadcast;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.analysis.Measures;
-import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Product;
+import io.ostraka.lab.model.TransactionShape;
+import io.ostraka.lab.simulation.DominantValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** The sentences and commands that all report formats share. */
+/** The sentences that all report formats share. */
 @NullMarked
 final class Advice {
     private static final int MAX_COSTS = 4;
+    private static final double MIN_LISTED_SHARE = 0.01;
 
     private Advice() {}
 
@@ -44,7 +50,13 @@ final class Advice {
 
     static List<String> explanation(Analysis analysis) {
         if (analysis.candidates().isEmpty()) {
-            return List.of("None of these keys is possible.");
+            return Stream.concat(
+                            Stream.of(
+                                    analysis.blocked().isEmpty()
+                                            ? "None of these keys is possible."
+                                            : "The unique indexes rule out every key."),
+                            uniqueChoices(analysis).stream())
+                    .toList();
         }
         Candidate best = analysis.candidates().getFirst();
         Measures measures = best.measures();
@@ -58,20 +70,20 @@ final class Advice {
                         : ". It sends " + percent(measures.routing().all().singleShardShare())
                                 + " of the queries to a single shard.")
                 + " The busiest shard takes " + percent(measures.growth().hottestInsertShare())
-                + " of the inserts, where " + percent(1.0 / analysis.scenario().shards()) + " would be even."
+                + " of the inserts (" + percent(measures.growth().worstInsertShare()) + " in the worst period, "
+                + percent(measures.growth().latestInsertShare()) + " in the latest), where "
+                + percent(1.0 / analysis.scenario().shards()) + " would be even."
                 + (measures.values().jumboValues() == 0 ? " The sample shows no jumbo chunks." : ""));
         sentences.add("Its costs: "
-                + best.costs().stream()
+                + Stream.concat(best.problems().stream(), best.costs().stream())
+                        .distinct()
                         .limit(Math.max(MAX_COSTS, best.problems().size()))
                         .map(Candidate.Cost::explanation)
                         .collect(Collectors.joining("; "))
                 + ".");
-        if (measures.routing().all().broadcastShare() > 0.5) {
-            measures.routing()
-                    .all()
-                    .whyBroadcast()
-                    .ifPresent(reason -> sentences.add("One cause of its broadcasts: " + reason));
-        }
+        sentences.addAll(dominantValues(analysis, best));
+        transactions(analysis, best).ifPresent(sentences::add);
+        sentences.addAll(uniqueChoices(analysis));
         if (!best.key().isOfId()) {
             sentences.add(
                     "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
@@ -107,50 +119,103 @@ final class Advice {
         return other.name() + " ranks lower because " + decisive.explanation() + ".";
     }
 
-    /** Returns the mongosh lines that adopt a key. */
-    static List<String> commands(Analysis analysis, Candidate candidate) {
-        CollectionInfo collection = analysis.data().collection();
-        if (collection.isShardedBy(candidate.key())) {
-            return List.of("// The collection already has this shard key.");
-        }
-        String arguments = Formats.quote(collection.namespace().toString()) + ", key: "
-                + Formats.shellArgument(candidate.key().pattern());
-        String collation = collection.collation().isPresent() ? ", collation: {locale: \"simple\"}" : "";
-        String reshard = "db.adminCommand({reshardCollection: " + arguments + collation + ", numInitialChunks: "
-                + (candidate.measures().growth().initialSplits().size() + 1);
-        List<String> commands = new ArrayList<>();
-        createIndex(collection, candidate, collation).ifPresent(commands::add);
-        if (collection.isRefinedBy(candidate.key())) {
-            commands.add("db.adminCommand({refineCollectionShardKey: " + arguments + "});");
-        } else if (collection.currentKey().isPresent()) {
-            commands.add(reshard + "});");
-        } else {
-            commands.add("db.adminCommand({shardCollection: " + arguments + collation + "});");
-            if (!collection.options().containsKey("timeseries")) {
-                commands.add("// Optional, for existing data: copy it into one range per shard, as simulated.");
-                commands.add(reshard + ", forceRedistribution: true});");
-            }
-        }
-        return commands;
+    /** Returns the best possible key or, if there is none, the best that global indexes allow. */
+    static Optional<Candidate> recommended(Analysis analysis) {
+        return Stream.concat(
+                        analysis.candidates().stream(),
+                        analysis.blocked().stream()
+                                .filter(_ -> analysis.scenario().target() == Product.OSTRAKA))
+                .findFirst();
     }
 
-    private static Optional<String> createIndex(CollectionInfo collection, Candidate candidate, String collation) {
-        // The listing does not show whether a longer index is multikey, so only an exact match counts.
-        List<BsonDocument> samePattern = collection.indexes().stream()
-                .filter(index ->
-                        index.getDocument("key").size() == candidate.key().size()
-                                && candidate.key().isSupportedBy(index.getDocument("key")))
+    /** Lists the better keys that become possible without each set of unique indexes. */
+    private static List<String> uniqueChoices(Analysis analysis) {
+        double possible = analysis.candidates().stream()
+                .mapToDouble(Candidate::score)
+                .max()
+                .orElse(0);
+        Product target = analysis.scenario().target();
+        Map<String, String> choices = new LinkedHashMap<>();
+        analysis.blocked().stream()
+                .filter(candidate -> candidate.score() > 1.15 * possible)
+                .forEach(candidate -> choices.computeIfAbsent(
+                        indexNames(KeyRules.conflictingIndexes(
+                                candidate.key(), analysis.data().collection(), target)),
+                        indexes -> "Without the local uniqueness of " + indexes + ", the best key is "
+                                + candidate.name() + " (" + Math.round(candidate.score()) + " points"
+                                + candidate.problems().stream()
+                                        .map(cost -> "; " + cost.explanation())
+                                        .collect(Collectors.joining())
+                                + ")."));
+        return choices.isEmpty()
+                ? List.of()
+                : Stream.concat(
+                                choices.values().stream().limit(MAX_COSTS),
+                                Stream.of(
+                                        target == Product.OSTRAKA
+                                                ? "Global indexes keep such fields unique (globalUniqueIndexes: true) and target lookups by them, but make each insert and delete a transaction across shards."
+                                                : "To keep such a field unique, store its values in a second collection that is sharded by it, and write both in one transaction. Or leave this collection unsharded."))
+                        .toList();
+    }
+
+    static String indexNames(List<BsonDocument> indexes) {
+        return indexes.stream()
+                .map(index -> Formats.shell(index.getDocument("key")))
+                .collect(Collectors.joining(" and "));
+    }
+
+    /** Names the dominant values of the key's first field, of the tenant field and of the field that targets most queries. */
+    static List<String> dominantValues(Analysis analysis, Candidate best) {
+        String leading = best.key().fields().getFirst();
+        Stream<String> queried = analysis.candidates().stream()
+                .min(Comparator.comparingDouble(
+                        each -> each.measures().routing().all().broadcastShare()))
+                .stream()
+                .map(each -> each.key().fields().getFirst());
+        return Stream.of(Stream.of(leading), analysis.scenario().tenant().map(FieldPath::text).stream(), queried)
+                .flatMap(Function.identity())
+                .distinct()
+                .flatMap(field ->
+                        DominantValue.of(
+                                field,
+                                analysis.data().sample(),
+                                analysis.scenario().shards())
+                                .stream())
+                .map(value -> Formats.excerpt(Formats.shell(new BsonDocument(value.field(), value.value()))) + " has "
+                        + percent(value.documentShare()) + " of the documents and " + percent(value.latestShare())
+                        + " of the latest inserts." + (value.field().equals(leading) ? remedy(value, best) : ""))
                 .toList();
-        if (samePattern.stream()
-                .anyMatch(index -> Collections.disjoint(
-                        index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))) {
-            return Optional.empty();
+    }
+
+    private static String remedy(DominantValue value, Candidate best) {
+        if (value.isSurging() && !best.measures().growth().pinnedRanges().isEmpty()) {
+            return " The commands spread it over all shards with zones, so its queries reach all shards.";
         }
-        String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
-        return Optional.of(
-                "db.getSiblingDB(" + Formats.quote(collection.namespace().database()) + ").getCollection("
-                        + Formats.quote(collection.namespace().collection()) + ").createIndex("
-                        + Formats.shellArgument(candidate.key().pattern())
-                        + (options.isEmpty() ? "" : ", {" + options.substring(2) + "}") + ");");
+        return best.key().hasHashed() && !best.key().isHashed(0)
+                ? " The hashed field spreads it."
+                : " A hashed second field, split across the shards, would spread its inserts, but also its queries.";
+    }
+
+    private static Optional<String> transactions(Analysis analysis, Candidate best) {
+        Map<TransactionShape, Long> shapes = analysis.data().transactions();
+        long total = shapes.values().stream().mapToLong(count -> count).sum();
+        long unrelated = shapes.entrySet().stream()
+                .filter(entry -> entry.getKey().collections().size() > 1
+                        || !entry.getKey().sharesValue(_ -> best.key().fields().getFirst()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return unrelated == 0
+                ? Optional.empty()
+                : Optional.of("About " + percent((1 - 1.0 / analysis.scenario().shards()) * unrelated / total)
+                        + " of the " + count(total)
+                        + " logged transactions would span shards. --database plans their collections together.");
+    }
+
+    static List<String> queryChanges(List<Broadcast> broadcasts) {
+        return broadcasts.stream()
+                .filter(each -> each.share() >= MIN_LISTED_SHARE)
+                .map(each -> Formats.excerpt(each.shape()) + " (" + percent(each.share()) + " of the queries): "
+                        + each.advice().replaceAll("\\p{Cc}", "?") + ".")
+                .toList();
     }
 }

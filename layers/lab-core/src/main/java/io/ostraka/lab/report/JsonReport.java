@@ -1,6 +1,7 @@
 package io.ostraka.lab.report;
 
 import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.analysis.Broadcast;
 import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.analysis.Measures;
 import io.ostraka.lab.analysis.ValueStatistics;
@@ -10,6 +11,7 @@ import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.QueryRouting;
 import java.util.Collections;
 import java.util.List;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +36,17 @@ public final class JsonReport {
                                                 .append("reason", entry.getValue()))
                                         .toList())
                         .append("recommendation", Advice.explanation(analysis))
+                        .append("doubts", analysis.doubts())
+                        .append(
+                                "queryChanges",
+                                Advice.recommended(analysis)
+                                        .map(best -> Advice.queryChanges(Broadcast.of(analysis, best)))
+                                        .orElse(List.of()))
+                        .append(
+                                "commands",
+                                Advice.recommended(analysis)
+                                        .map(best -> new ShellCommands(analysis, best).adopt())
+                                        .orElse(List.of()))
                         .append("collection", data.collection().namespace().toString())
                         .append("shards", analysis.scenario().shards())
                         .append("projectedBytes", analysis.scenario().bytes())
@@ -105,7 +118,30 @@ public final class JsonReport {
                 .append("index", new Document("bytes", values.indexBytes()).append("workingSetBytes", (long)
                                 (values.workingSetShare() * values.indexBytes())))
                 .append("targeting", analysis.data().queries().isEmpty() ? null : targeting(measures))
-                .append("commands", Advice.commands(analysis, candidate));
+                .append("busiestShardLoad", round(measures.load().total()))
+                .append("worstInsertShare", round(growth.worstInsertShare()))
+                .append("latestInsertShare", round(growth.latestInsertShare()))
+                .append("assumedRising", measures.assumedRising().orElse(null))
+                .append(
+                        "dominantValues",
+                        growth.dominantValues().stream()
+                                .map(value -> new Document("value", value.value())
+                                        .append("documentShare", round(value.documentShare()))
+                                        .append("latestShare", round(value.latestShare())))
+                                .toList())
+                .append(
+                        "zones",
+                        growth.pinnedRanges().stream()
+                                .map(range -> zone(range.zone(), range.min(), range.max()))
+                                .toList())
+                .append(
+                        "points",
+                        ScoreParts.of(candidate).stream()
+                                .map(part -> new Document("id", part.id())
+                                        .append("label", part.label())
+                                        .append("points", round(part.points())))
+                                .toList())
+                .append("commands", new ShellCommands(analysis, candidate).adopt());
         verifications.stream()
                 .filter(verification -> verification.key().equals(candidate.key()))
                 .forEach(verification -> json.append("verification", verification(verification)));
@@ -148,7 +184,11 @@ public final class JsonReport {
                 .append("notes", verification.notes());
     }
 
-    private static double round(double value) {
+    static Document zone(String name, BsonDocument min, BsonDocument max) {
+        return new Document("zone", name).append("min", min).append("max", max);
+    }
+
+    static double round(double value) {
         return Math.round(value * 1e5) / 1e5;
     }
 }

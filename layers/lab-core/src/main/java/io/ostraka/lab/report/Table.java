@@ -11,10 +11,13 @@ import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Verification;
 import io.ostraka.lab.simulation.QueryRouting;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,6 +29,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
     private static final int TOP_KEYS = 8;
+    private static final int CONTRASTED_KEYS = 5;
     private static final int TOP_SHAPES = 10;
 
     /** Selects the best keys, the requested ones and those of a single field. */
@@ -39,9 +43,25 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                 .toList();
     }
 
+    /** Selects the chosen key, the current one, and the best keys that differ in their first field or their problems. */
+    static List<Candidate> contrasting(Analysis analysis, Candidate chosen) {
+        Set<List<Object>> seen = new HashSet<>();
+        List<Candidate> all = analysis.candidates().isEmpty() ? analysis.blocked() : analysis.candidates();
+        return Stream.of(
+                        Stream.of(chosen),
+                        all.stream().filter(each -> analysis.data().collection().isShardedBy(each.key())),
+                        all.stream())
+                .flatMap(Function.identity())
+                .filter(each -> seen.add(List.of(
+                        each.key().fields().getFirst(),
+                        each.problems().stream().map(Candidate.Cost::name).collect(Collectors.toSet()))))
+                .limit(CONTRASTED_KEYS)
+                .toList();
+    }
+
     static Table ranking(Analysis analysis) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("#", "Key", "Score", "Targeted", "Hot shard", "Jumbo", "Problems"));
+        rows.add(List.of("#", "Key", "Score", "Targeted", "Hot shard", "Worst", "Latest", "Jumbo", "Problems"));
         for (Candidate candidate : shown(analysis)) {
             Measures measures = candidate.measures();
             rows.add(List.of(
@@ -52,6 +72,8 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                             ? "?"
                             : percent(measures.routing().all().singleShardShare()),
                     percent(measures.growth().hottestInsertShare()),
+                    percent(measures.growth().worstInsertShare()),
+                    percent(measures.growth().latestInsertShare()),
                     percent(measures.values().jumboShare()),
                     candidate.problems().stream().map(Candidate.Cost::name).collect(Collectors.joining(", "))));
         }
@@ -61,7 +83,7 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                         ? "Ranking"
                         : "Ranking (" + (rows.size() - 1) + " of " + total + " keys; --json lists all)",
                 rows,
-                Set.of(1, 6));
+                Set.of(1, 8));
     }
 
     static Table measures(Analysis analysis, Candidate candidate) {
@@ -78,6 +100,7 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                 .forEach(common -> rows.add(List.of(
                         "Most common value",
                         Formats.excerpt(Formats.shell(common.value())) + ", " + percent(common.share()))));
+        rows.add(List.of("Busiest shard", "receives " + percent(measures.load().total()) + " of all operations"));
         rows.add(List.of("Monotonicity", values.monotonicity()));
         rows.add(List.of("Largest shard", percent(measures.largestDataShare()) + " of the data"));
         if (measures.routing().writes().count() > 0) {

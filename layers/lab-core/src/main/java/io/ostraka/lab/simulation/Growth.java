@@ -10,8 +10,13 @@ import io.ostraka.lab.model.Scenario;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,7 +27,10 @@ import org.jspecify.annotations.NullMarked;
  * @param chunkBytes the chunk size, scaled to the sample
  * @param insertShares for each period, each shard's share of the inserts
  * @param hottestInsertShare the share of inserts that went to whichever shard was busiest at the time
+ * @param latestInsertShare the busiest shard's share in the last period, or of the inserts observed on a server
  * @param migratedShare the bytes migrated, relative to the final size
+ * @param dominantValues the dominant values of the first field
+ * @param pinnedRanges the zones that spread those of them that are surging
  */
 @NullMarked
 public record Growth(
@@ -32,7 +40,10 @@ public record Growth(
         List<Double> dataShares,
         List<List<Double>> insertShares,
         double hottestInsertShare,
-        double migratedShare) {
+        double latestInsertShare,
+        double migratedShare,
+        List<DominantValue> dominantValues,
+        List<PinnedRange> pinnedRanges) {
     private static final String SHARD_PREFIX = "shard";
     private static final int MAX_PERIODS = 32;
     private static final int MIN_INSERTS_PER_SHARD_AND_PERIOD = 25;
@@ -64,16 +75,26 @@ public record Growth(
         SimulatedCollection collection =
                 new SimulatedCollection(key, sample.documents(), keys, scenario.shards(), chunkBytes);
         List<BsonDocument> splits = collection.distribute(count / 2);
+        List<DominantValue> dominant = DominantValue.of(key.fields().getFirst(), sample, scenario.shards());
+        List<PinnedRange> pinned = key.size() == 2 && key.isHashed(1) && keepsOldValues(key, sample.documents())
+                ? dominant.stream()
+                        .filter(DominantValue::isSurging)
+                        .flatMap(value -> value.spread(key, scenario.shards()).stream())
+                        .toList()
+                : List.of();
+        pinned.forEach(collection::pin);
         collection.balance();
 
         int periods = Math.clamp(count / 2 / (MIN_INSERTS_PER_SHARD_AND_PERIOD * scenario.shards()), 1, MAX_PERIODS);
         BitSet burstEdges = burstEdges(key, sample.documents(), Math.max(MIN_BURST, count / projectedChunks));
         List<List<Double>> insertShares = new ArrayList<>();
         double hottest = 0;
+        double latest = 0;
         for (int period = 0; period < periods; period++) {
             int from = periodStart(period, periods, count);
             int to = periodStart(period + 1, periods, count);
             RoutingTable table = collection.table();
+            double before = hottest;
             int[] inPeriod = new int[scenario.shards()];
             int[] inBurst = new int[scenario.shards()];
             for (int document = from; document < to; document++) {
@@ -86,6 +107,7 @@ public record Growth(
                     Arrays.fill(inBurst, 0);
                 }
             }
+            latest = (hottest - before) / (to - from);
             insertShares.add(Arrays.stream(inPeriod)
                     .mapToObj(inserts -> (double) inserts / (to - from))
                     .toList());
@@ -98,7 +120,53 @@ public record Growth(
                 collection.dataShares(),
                 insertShares,
                 hottest / (count - count / 2),
-                collection.migratedShare());
+                sample.recentInserts().isEmpty()
+                        ? latest
+                        : observedShare(collection.table(), sample.recentInserts(), scenario.shards()),
+                collection.migratedShare(),
+                dominant,
+                pinned);
+    }
+
+    /** Returns the busiest shard's share of the inserts in the worst period. */
+    public double worstInsertShare() {
+        return insertShares.stream()
+                .mapToDouble(Collections::max)
+                .reduce(Math.max(hottestInsertShare, latestInsertShare), Math::max);
+    }
+
+    /** Returns the number of inserts from which {@link #latestInsertShare} is computed. */
+    public int latestInserts(Sample sample) {
+        return sample.recentInserts().isEmpty()
+                ? sample.documents().size() / 2 / insertShares.size()
+                : Math.min(sample.recentInserts().size(), MIN_INSERTS_PER_SHARD_AND_PERIOD * dataShares.size());
+    }
+
+    private static double observedShare(RoutingTable table, List<SampledDocument> inserts, int shards) {
+        double hottest = 0;
+        for (List<SampledDocument> window : inserts.stream()
+                .gather(Gatherers.windowFixed(MIN_INSERTS_PER_SHARD_AND_PERIOD * shards))
+                .toList()) {
+            int[] counts = new int[shards];
+            window.forEach(
+                    document -> counts[shardNumber(table.ownerOf(table.key().keyOf(document.fields())))]++);
+            hottest += Arrays.stream(counts).max().orElseThrow();
+        }
+        return hottest / inserts.size();
+    }
+
+    /** Distinguishes tenants, which keep writing, from days, where spreading the current value would not last. */
+    private static boolean keepsOldValues(ShardKey key, List<SampledDocument> documents) {
+        FieldPath leading = FieldPath.of(key.fields().getFirst());
+        Set<BsonValue> old = documents.stream()
+                .limit(documents.size() / 2)
+                .map(document -> document.get(leading))
+                .collect(Collectors.toSet());
+        return documents.stream()
+                        .skip(documents.size() * 3L / 4)
+                        .filter(document -> old.contains(document.get(leading)))
+                        .count()
+                > documents.size() / 100;
     }
 
     /** Marks long runs of one leading value. A hashed day is even over a month, but uses one shard each day. */

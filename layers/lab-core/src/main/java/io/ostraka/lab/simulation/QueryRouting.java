@@ -31,6 +31,7 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
     /** Routing totals of a group of queries. All shares are zero for an empty group. */
     public static final class Tally {
         private final double[] load;
+        private final int[] requests;
         private int count;
         private int single;
         private int broadcast;
@@ -40,6 +41,7 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
 
         public Tally(int shards) {
             load = new double[shards];
+            requests = new int[shards];
         }
 
         public void add(Query query, Target target) {
@@ -50,6 +52,7 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
             broadcast += shards == load.length || target.whyBroadcast().isPresent() ? 1 : 0;
             mergeSorts += shards > 1 && !query.sort().isEmpty() ? 1 : 0;
             target.shards().forEach(shard -> load[Growth.shardNumber(shard)] += 1.0 / shards);
+            target.shards().forEach(shard -> requests[Growth.shardNumber(shard)]++);
             whyBroadcast = whyBroadcast.or(target::whyBroadcast);
         }
 
@@ -78,6 +81,11 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
             return perQuery(Arrays.stream(load).max().orElseThrow());
         }
 
+        /** Returns the share of the queries that reach the busiest shard. */
+        public double busiestReach() {
+            return perQuery(Arrays.stream(requests).max().orElseThrow());
+        }
+
         public Optional<String> whyBroadcast() {
             return whyBroadcast;
         }
@@ -88,13 +96,7 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
     }
 
     public static QueryRouting of(RoutingTable table, CollectionInfo collection, List<Query> queries, int shards) {
-        Routing routing = new Routing(
-                table.namespace(),
-                Optional.empty(),
-                Optional.of(table),
-                collection.collation(),
-                Set.of(),
-                Optional.empty());
+        Routing routing = routing(table, collection);
         FieldPath leading = FieldPath.of(table.key().fields().getFirst());
         Tally all = new Tally(shards);
         Tally writes = new Tally(shards);
@@ -119,5 +121,15 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
                 .limit(MAX_SHAPES)
                 .forEachOrdered(shape -> frequent.put(shape.getKey(), shape.getValue()));
         return new QueryRouting(all, writes, frequent);
+    }
+
+    public static Routing routing(RoutingTable table, CollectionInfo collection) {
+        return new Routing(
+                table.namespace(),
+                Optional.empty(),
+                Optional.of(table),
+                collection.collation(),
+                Set.of(),
+                Optional.empty());
     }
 }

@@ -41,6 +41,7 @@ final class SimulatedCollection {
         private long bytes;
         private long splitAtBytes;
         private boolean jumbo;
+        private boolean pinned;
 
         ChunkState(byte[] min, int firstRank, int endRank, int shard) {
             this.min = min;
@@ -93,6 +94,33 @@ final class SimulatedCollection {
         return points.stream().map(this::boundOf).toList();
     }
 
+    void pin(PinnedRange range) {
+        byte[] min = key.encodeBound(range.min());
+        byte[] max = key.encodeBound(range.max());
+        splitAtBound(min);
+        splitAtBound(max);
+        for (ChunkState chunk : chunks.subMap(min, max).values()) {
+            chunk.shard = range.shard();
+            chunk.pinned = true;
+        }
+    }
+
+    private void splitAtBound(byte[] bound) {
+        if (chunks.containsKey(bound)) {
+            return;
+        }
+        ChunkState chunk = chunkOf(bound);
+        int rank = chunk.firstRank;
+        while (rank < chunk.endRank && Arrays.compareUnsigned(keys.keyOf(keys.documentAt(rank)), bound) < 0) {
+            rank++;
+        }
+        ChunkState part = new ChunkState(bound, rank, chunk.endRank, chunk.shard);
+        chunk.endRank = rank;
+        chunks.put(bound, part);
+        recount(part);
+        recount(chunk);
+    }
+
     void insertNext() {
         int document = inserted++;
         ChunkState chunk = chunkOf(keys.keyOf(document));
@@ -130,6 +158,7 @@ final class SimulatedCollection {
                 ChunkState part =
                         new ChunkState(min, keys.firstRank(keys.groupOf(document)), chunk.endRank, chunk.shard);
                 chunk.endRank = part.firstRank;
+                part.pinned = chunk.pinned;
                 chunks.put(min, part);
                 recount(part);
             }
@@ -175,7 +204,7 @@ final class SimulatedCollection {
             KeyRange range = new KeyRange(chunk.min, max);
             ranges.add(new Chunk(range, shards.get(chunk.shard), 1));
             bytes.merge(shards.get(chunk.shard), chunk.bytes, Long::sum);
-            if (chunk.jumbo) {
+            if (chunk.jumbo || chunk.pinned) {
                 jumbo.add(range);
             }
             max = chunk.min;

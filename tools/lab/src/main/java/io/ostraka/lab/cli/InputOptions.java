@@ -4,20 +4,29 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.input.DatabaseSample;
 import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.DocumentSampler;
+import io.ostraka.lab.input.DumpDirectory;
 import io.ostraka.lab.input.FileSource;
+import io.ostraka.lab.input.LogReader;
 import io.ostraka.lab.input.NamespaceSelector;
 import io.ostraka.lab.input.QuerySampler;
 import io.ostraka.lab.live.LiveSource;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.Product;
+import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.recipe.Recipe;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -42,10 +51,14 @@ final class InputOptions {
             description = "The collection. For files, it selects the queries from a log.")
     private @Nullable Namespace collection;
 
+    @Option(names = "--database", paramLabel = "NAME", description = "Plan all collections of this database together.")
+    private @Nullable String database;
+
     @Option(
-            names = "--documents",
-            paramLabel = "FILE",
-            description = "mongoexport JSON or mongodump BSON, optionally gzipped.")
+            names = {"--documents", "--dump"},
+            paramLabel = "PATH",
+            description =
+                    "mongoexport JSON or CSV, or mongodump BSON, optionally gzipped. With --database, a directory of them.")
     private @Nullable Path documents;
 
     @Option(
@@ -58,8 +71,11 @@ final class InputOptions {
     @Option(names = "--recipe", paramLabel = "NAME", description = "Use generated data: ${COMPLETION-CANDIDATES}.")
     private @Nullable Recipe recipe;
 
-    @Option(names = "--sample", paramLabel = "N", description = "Documents to sample (default: ${DEFAULT-VALUE}).")
-    private int sampleSize = 100_000;
+    @Option(
+            names = "--sample",
+            paramLabel = "N",
+            description = "Documents to sample (default: 100000, or 20000 per collection of a database).")
+    private @Nullable Integer sample;
 
     @Option(
             names = "--check-all",
@@ -78,12 +94,39 @@ final class InputOptions {
             description = "The shard key in use, if the input does not show it.")
     private @Nullable ShardKey currentKey;
 
+    private Optional<Integer> liveShards = Optional.empty();
+    private Product product = Product.OSTRAKA;
+
+    /** Returns the size of the cluster that the input was loaded from. */
+    Optional<Integer> liveShards() {
+        return liveShards;
+    }
+
+    /** Returns the product that the input was loaded from, or Ostraka for files. */
+    Product product() {
+        return product;
+    }
+
+    boolean isDatabase() {
+        return database != null;
+    }
+
+    private int sampleSize() {
+        return Objects.requireNonNullElse(sample, isDatabase() ? 20_000 : 100_000);
+    }
+
     Optional<Recipe> recipe() {
         return Optional.ofNullable(recipe);
     }
 
     List<Path> files() {
-        return Stream.concat(Stream.ofNullable(documents), queryFiles.stream()).toList();
+        return Stream.concat(
+                        database != null && documents != null
+                                ? DumpDirectory.files(documents, database).stream()
+                                        .filter(file -> !file.toString().matches(".*\\.(js|html)"))
+                                : Stream.ofNullable(documents),
+                        queryFiles.stream())
+                .toList();
     }
 
     /** Returns what is wrong with this combination of options. */
@@ -91,8 +134,16 @@ final class InputOptions {
         if (Stream.<Object>of(uri, documents, recipe).filter(Objects::nonNull).count() != 1) {
             return Optional.of("specify exactly one of --uri, --documents and --recipe");
         }
-        if (uri != null && collection == null) {
-            return Optional.of("--uri needs --collection DB.NAME");
+        if (uri != null && collection == null && database == null) {
+            return Optional.of("--uri needs --collection DB.NAME or --database NAME");
+        }
+        if (database != null
+                && (collection != null || recipe != null || currentKey != null || !uniqueIndexes.isEmpty())) {
+            return Optional.of(
+                    "--collection, --recipe, --current-key and --unique describe one collection and exclude --database");
+        }
+        if (database != null && !database.matches("[^\\s/\\\\.\"$]{1,63}")) {
+            return Optional.of("--database is not a valid database name");
         }
         if (recipe != null && (collection != null || !queryFiles.isEmpty())) {
             return Optional.of("--recipe has its own collection and queries");
@@ -103,7 +154,7 @@ final class InputOptions {
         if (uniqueIndexes.stream().anyMatch(BsonDocument::isEmpty)) {
             return Optional.of("--unique needs at least one field");
         }
-        return sampleSize < 2 || sampleSize > MAX_SAMPLE
+        return sampleSize() < 2 || sampleSize() > MAX_SAMPLE
                 ? Optional.of("--sample must be from 2 to " + MAX_SAMPLE)
                 : Optional.empty();
     }
@@ -112,7 +163,7 @@ final class InputOptions {
         Diagnostics diagnostics = new Diagnostics(progress::println);
         Dataset data;
         if (recipe != null) {
-            data = recipe.generate(sampleSize, diagnostics);
+            data = recipe.generate(sampleSize(), diagnostics);
         } else if (documents != null) {
             data = loadFiles(documents, diagnostics, progress);
         } else {
@@ -127,8 +178,7 @@ final class InputOptions {
                 indexes,
                 found.options(),
                 Optional.ofNullable(currentKey).or(found::currentKey));
-        return new Dataset(
-                declared, data.sample(), data.queries(), data.totalQueries(), data.skippedRecords(), data.notes());
+        return data.withCollection(declared);
     }
 
     private Dataset loadFiles(Path file, Diagnostics diagnostics, ProgressBar progress) {
@@ -136,23 +186,69 @@ final class InputOptions {
         NamespaceSelector selector = new NamespaceSelector(
                 collection == null ? FileSource.guessNamespace(file) : collection, collection != null);
         QuerySampler queries = new QuerySampler(selector, diagnostics);
-        queryFiles.forEach(log -> source.queries(log, queries));
+        queryFiles.forEach(log -> source.queries(log, queries.reader()));
+        DocumentSampler sampler = new DocumentSampler(sampleSize());
         return diagnostics.dataset(
-                source.metadata(file, selector.selected()), source.documents(file, sampleSize, checkAll), queries);
+                source.metadata(file, selector.selected()),
+                source.documents(file, sampler, checkAll).orElseThrow(() -> sampler.tooFew(file.toString())),
+                queries);
     }
 
     private Dataset loadLive(Namespace namespace, Diagnostics diagnostics, ProgressBar progress) {
-        QuerySampler queries = new QuerySampler(new NamespaceSelector(namespace, true), diagnostics);
-        queryFiles.forEach(log -> new FileSource(diagnostics, progress).queries(log, queries));
-        try (LiveSource source = new LiveSource(connectionString(), namespace, diagnostics)) {
-            CollectionInfo metadata = source.metadata();
-            if (queryFiles.isEmpty()) {
-                source.queries(queries);
-            }
-            return diagnostics.dataset(
-                    metadata, source.documents(sampleSize, metadata.currentKey().isPresent(), progress), queries);
+        return connected(namespace.database(), diagnostics, source -> {
+            CollectionInfo metadata = source.metadata(namespace);
+            QuerySampler queries = new QuerySampler(new NamespaceSelector(namespace, true), diagnostics);
+            readQueries(source, List.of(metadata), queries.reader(), new FileSource(diagnostics, progress));
+            DocumentSampler sampler = new DocumentSampler(sampleSize());
+            Sample found = liveReader(source, List.of(metadata), progress)
+                    .read(metadata, sampler)
+                    .orElseThrow(() -> sampler.tooFew(namespace.toString()));
+            return diagnostics.dataset(metadata, found, queries);
+        });
+    }
+
+    DatabaseSample loadDatabase(ProgressBar progress) {
+        String name = Objects.requireNonNull(database);
+        Diagnostics diagnostics = new Diagnostics(progress::println);
+        if (documents != null) {
+            return DumpDirectory.read(documents, name, queryFiles, sampleSize(), checkAll, diagnostics, progress);
+        }
+        return connected(name, diagnostics, source -> {
+            List<CollectionInfo> collections = source.collections();
+            return DatabaseSample.read(
+                    name,
+                    collections,
+                    Map.of(),
+                    reader -> readQueries(source, collections, reader, new FileSource(diagnostics, progress)),
+                    liveReader(source, collections, progress),
+                    sampleSize(),
+                    diagnostics);
+        });
+    }
+
+    private void readQueries(LiveSource source, List<CollectionInfo> collections, LogReader reader, FileSource files) {
+        queryFiles.forEach(log -> files.queries(log, reader));
+        if (queryFiles.isEmpty()) {
+            source.queries(collections, reader);
+        }
+    }
+
+    private static DatabaseSample.DocumentReader liveReader(
+            LiveSource source, List<CollectionInfo> collections, ProgressBar progress) {
+        Map<String, List<SampledDocument>> recent = source.recentInserts(collections);
+        return (info, sampler) -> source.documents(info, sampler, progress)
+                .map(found -> found.withRecentInserts(
+                        recent.getOrDefault(info.namespace().collection(), List.of())));
+    }
+
+    private <T> T connected(String name, Diagnostics diagnostics, Function<LiveSource, T> load) {
+        try (LiveSource source = new LiveSource(connectionString(), name, diagnostics)) {
+            product = source.product();
+            liveShards = source.shards();
+            return load.apply(source);
         } catch (MongoException e) {
-            throw new LabException("cannot read " + namespace + ": " + e.getMessage(), e);
+            throw new LabException(
+                    "cannot read " + (collection == null ? name : collection) + ": " + e.getMessage(), e);
         }
     }
 

@@ -6,16 +6,20 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.input.DatabaseSample;
 import io.ostraka.lab.input.ShellJson;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Scenario;
-import io.ostraka.lab.model.Verification;
+import io.ostraka.lab.plan.DatabasePlanner;
 import io.ostraka.lab.recipe.Recipe;
-import io.ostraka.lab.report.HtmlReport;
-import io.ostraka.lab.report.JsonReport;
-import io.ostraka.lab.report.TextReport;
+import io.ostraka.lab.report.HtmlPage;
+import io.ostraka.lab.report.KeyReport;
+import io.ostraka.lab.report.PlanReport;
+import io.ostraka.lab.report.Report;
+import io.ostraka.lab.report.TextPage;
 import io.ostraka.lab.verify.Verifier;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.log.ServerLog;
@@ -29,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -48,6 +53,7 @@ import picocli.CommandLine.Option;
         customSynopsis = {
             "ostraka lab --uri URI --collection DB.NAME [OPTION ...]",
             "       ostraka lab --documents FILE [--queries FILE ...] [OPTION ...]",
+            "       ostraka lab --database NAME (--uri URI | --dump DIRECTORY) [--queries FILE ...] [OPTION ...]",
             "       ostraka lab --recipe NAME [OPTION ...]"
         },
         description = "%nRanks shard keys by simulating a cluster on a sample of documents and queries.%n")
@@ -57,6 +63,7 @@ public final class LabCommand {
     private static final int BAD_OPTION = 2;
     private static final long MIN_DEFAULT_BYTES = 100L << 30;
     private static final int MAX_VERIFIED_SHARDS = 32;
+    private static final int DEFAULT_SHARDS = 4;
 
     @Mixin
     private InputOptions input = new InputOptions();
@@ -70,8 +77,23 @@ public final class LabCommand {
     @Option(names = "--suggest", description = "Add generated candidates to the keys of --key.")
     private boolean suggest;
 
-    @Option(names = "--shards", paramLabel = "N", description = "Shards to plan for (default: ${DEFAULT-VALUE}).")
-    private int shards = 4;
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "Shards to plan for (default: those of the cluster at --uri, else 4).")
+    private @Nullable Integer shards;
+
+    @Option(
+            names = "--target",
+            paramLabel = "PRODUCT",
+            description = "Use only the features of ostraka or mongodb (default: the server at --uri, else ostraka).")
+    private @Nullable Product target;
+
+    @Option(
+            names = "--zone-by",
+            paramLabel = "FIELD",
+            description = "With --database, keep each value of this field in a zone of its own.")
+    private @Nullable FieldPath zoneField;
 
     @Option(
             names = "--size",
@@ -105,8 +127,14 @@ public final class LabCommand {
     @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean json;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Also write an offline page with heat maps.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write an offline page with charts.")
     private @Nullable Path html;
+
+    @Option(
+            names = "--script",
+            paramLabel = "FILE",
+            description = "Also write the recommended commands as a mongosh script.")
+    private @Nullable Path script;
 
     @Option(
             names = {"-h", "--help"},
@@ -179,9 +207,17 @@ public final class LabCommand {
     }
 
     private Optional<String> problem() {
-        int maxShards = verify > 0 ? MAX_VERIFIED_SHARDS : ClusterSettings.MAX_SHARDS;
-        if (shards < 2 || shards > maxShards) {
-            return Optional.of("--shards must be from 2 to " + maxShards + (verify > 0 ? " with --verify" : ""));
+        if (shards != null && (shards < 2 || shards > maxShards())) {
+            return Optional.of("--shards must be from 2 to " + maxShards() + (verify > 0 ? " with --verify" : ""));
+        }
+        if (input.isDatabase() && (!keys.isEmpty() || suggest || verify > 0)) {
+            return Optional.of("--key, --suggest and --verify apply to one collection and exclude --database");
+        }
+        if (zoneField != null && !input.isDatabase()) {
+            return Optional.of("--zone-by needs --database");
+        }
+        if (html != null && html.equals(script)) {
+            return Optional.of("--html and --script name the same file");
         }
         if (chunkSize < ShardingSettings.MEGABYTE
                 || chunkSize > ShardingSettings.MAX_CHUNK_MEGABYTES * ShardingSettings.MEGABYTE) {
@@ -190,48 +226,82 @@ public final class LabCommand {
         if (verify < 0) {
             return Optional.of("--verify must not be negative");
         }
-        return html == null ? Optional.empty() : outputProblem(html);
+        return Optional.ofNullable(html)
+                .flatMap(file -> outputProblem("--html", file))
+                .or(() -> Optional.ofNullable(script).flatMap(file -> outputProblem("--script", file)));
     }
 
-    private Optional<String> outputProblem(Path page) {
+    private int maxShards() {
+        return verify > 0 ? MAX_VERIFIED_SHARDS : ClusterSettings.MAX_SHARDS;
+    }
+
+    private Optional<String> outputProblem(String option, Path page) {
         if (Files.isDirectory(page) || !Files.isDirectory(page.toAbsolutePath().resolveSibling("."))) {
-            return Optional.of("--html: " + page + " is not a file in an existing directory");
+            return Optional.of(option + ": " + page + " is not a file in an existing directory");
         }
         try {
             for (Path file : input.files()) {
                 if (Files.exists(page) && Files.exists(file) && Files.isSameFile(page, file)) {
-                    return Optional.of("--html would overwrite the input " + file);
+                    return Optional.of(option + " would overwrite the input " + file);
                 }
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("--html: " + e);
+            return Optional.of(option + ": " + e);
         }
     }
 
     private void execute(PrintWriter out, ProgressBar progress) {
-        Dataset data = input.load(progress);
-        Scenario scenario = new Scenario(
-                shards,
-                size == null ? Math.max(MIN_DEFAULT_BYTES, data.sample().collectionBytes()) : size,
-                chunkSize,
-                Optional.ofNullable(tenant).or(() -> input.recipe().flatMap(Recipe::tenant)));
-        List<ShardKey> given = keys.isEmpty() ? input.recipe().map(Recipe::keys).orElse(List.of()) : keys;
-        Analysis analysis =
-                Analysis.run(data, scenario, given, suggest || keys.isEmpty(), Optional.ofNullable(time), progress);
-        List<Verification> verifications = analysis.candidates().stream()
-                .limit(verify)
-                .map(candidate -> Verifier.verify(analysis, candidate, progress))
-                .toList();
+        Report report = input.isDatabase() ? planDatabase(progress) : rankKeys(progress);
         progress.clear();
-        out.print(json ? JsonReport.render(analysis, verifications) : TextReport.render(analysis, verifications));
+        out.print(json ? report.json() : TextPage.render(report));
         out.flush();
         if (html != null) {
-            try {
-                Files.write(html, HtmlReport.render(analysis, verifications).getBytes(StandardCharsets.UTF_8));
-            } catch (IOException e) {
-                throw new LabException("cannot write " + html + ": " + e, e);
-            }
+            write(html, HtmlPage.render(report));
+        }
+        if (script != null) {
+            write(script, String.join("\n", report.script()) + "\n");
+        }
+    }
+
+    private Scenario scenario(long currentBytes) {
+        return new Scenario(
+                Objects.requireNonNullElse(
+                        shards, Math.min(maxShards(), input.liveShards().orElse(DEFAULT_SHARDS))),
+                size == null ? Math.max(MIN_DEFAULT_BYTES, currentBytes) : size,
+                chunkSize,
+                Optional.ofNullable(tenant).or(() -> input.recipe().flatMap(Recipe::tenant)),
+                Objects.requireNonNullElse(target, input.product()));
+    }
+
+    private Report planDatabase(ProgressBar progress) {
+        DatabaseSample sample = input.loadDatabase(progress);
+        return new PlanReport(DatabasePlanner.plan(
+                sample, scenario(sample.bytes()), Optional.ofNullable(time), Optional.ofNullable(zoneField), progress));
+    }
+
+    private Report rankKeys(ProgressBar progress) {
+        Dataset data = input.load(progress);
+        List<ShardKey> given = keys.isEmpty() ? input.recipe().map(Recipe::keys).orElse(List.of()) : keys;
+        Analysis analysis = Analysis.run(
+                data,
+                scenario(data.sample().collectionBytes()),
+                new Analysis.Options(
+                        given, suggest || keys.isEmpty(), Optional.ofNullable(time), Analysis.MAX_PARALLEL),
+                progress);
+        return new KeyReport(
+                analysis,
+                analysis.candidates().stream()
+                        .limit(verify)
+                        .map(candidate -> Verifier.verify(analysis, candidate, progress))
+                        .toList());
+    }
+
+    private static void write(Path file, String text) {
+        try {
+            Files.write(file, text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new LabException("cannot write " + file + ": " + e, e);
         }
     }
 }

@@ -12,22 +12,28 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
-import io.ostraka.lab.input.QuerySampler;
+import io.ostraka.lab.input.LogReader;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads a collection from a running Ostraka or MongoDB deployment. It sends only read commands. */
+/** Reads a database from a running Ostraka or MongoDB deployment. It sends only read commands. */
 @NullMarked
 public final class LiveSource implements AutoCloseable {
     /** MongoDB's {@code $sample} sorts the whole collection unless it selects less than this share. */
@@ -35,11 +41,10 @@ public final class LiveSource implements AutoCloseable {
 
     private final MongoClient client;
     private final MongoDatabase database;
-    private final Namespace namespace;
+
     private final Diagnostics diagnostics;
 
-    public LiveSource(ConnectionString uri, Namespace namespace, Diagnostics diagnostics) {
-        this.namespace = namespace;
+    public LiveSource(ConnectionString uri, String databaseName, Diagnostics diagnostics) {
         this.diagnostics = diagnostics;
         client = MongoClients.create(MongoClientSettings.builder()
                 .applicationName("ostraka lab")
@@ -47,10 +52,46 @@ public final class LiveSource implements AutoCloseable {
                 .applyToSocketSettings(socket -> socket.readTimeout(30, TimeUnit.MINUTES))
                 .applyConnectionString(uri)
                 .build());
-        database = client.getDatabase(namespace.database());
+        database = client.getDatabase(databaseName);
     }
 
-    public CollectionInfo metadata() {
+    public Product product() {
+        return database.runCommand(new Document("buildInfo", 1)).containsKey("ostraka")
+                ? Product.OSTRAKA
+                : Product.MONGODB;
+    }
+
+    /** Returns the number of shards, unless the deployment has fewer than two or does not reveal them. */
+    public Optional<Integer> shards() {
+        try {
+            return Optional.of((int)
+                            client.getDatabase("config").getCollection("shards").countDocuments())
+                    .filter(count -> count > 1);
+        } catch (MongoCommandException e) {
+            diagnostics.note("Could not read config.shards (" + e.getErrorCodeName() + "); pass --shards.");
+            return Optional.empty();
+        }
+    }
+
+    /** Lists the collections, without views and system collections. */
+    public List<CollectionInfo> collections() {
+        return database
+                .listCollections()
+                .filter(new Document("type", new Document("$ne", "view")))
+                .map(listed -> listed.getString("name"))
+                .into(new TreeSet<>())
+                .stream()
+                .filter(name -> !name.startsWith("system."))
+                .map(name -> metadata(new Namespace(database.getName(), name)))
+                .toList();
+    }
+
+    /** Returns the latest inserts by collection. */
+    public Map<String, List<SampledDocument>> recentInserts(List<CollectionInfo> collections) {
+        return RecentInserts.read(database, collections, diagnostics);
+    }
+
+    public CollectionInfo metadata(Namespace namespace) {
         BsonDocument listed = database.listCollections(BsonDocument.class)
                 .filter(new Document("name", namespace.collection()))
                 .first();
@@ -66,10 +107,13 @@ public final class LiveSource implements AutoCloseable {
                 .listIndexes(BsonDocument.class)
                 .into(new ArrayList<>());
         return new CollectionInfo(
-                namespace, indexes, options, currentKey(options.getDocument("timeseries", new BsonDocument())));
+                namespace,
+                indexes,
+                options,
+                currentKey(namespace, options.getDocument("timeseries", new BsonDocument())));
     }
 
-    private Optional<ShardKey> currentKey(BsonDocument timeSeries) {
+    private Optional<ShardKey> currentKey(Namespace namespace, BsonDocument timeSeries) {
         List<String> names =
                 List.of(namespace.toString(), namespace.database() + ".system.buckets." + namespace.collection());
         try {
@@ -100,9 +144,11 @@ public final class LiveSource implements AutoCloseable {
         return key;
     }
 
-    public Sample documents(int sampleSize, boolean sharded, ProgressListener progress) {
+    /** Samples a collection, and returns nothing if it has fewer than two documents. */
+    public Optional<Sample> documents(CollectionInfo info, DocumentSampler sampler, ProgressListener progress) {
+        int sampleSize = sampler.size();
         MongoCollection<RawBsonDocument> collection =
-                database.getCollection(namespace.collection(), RawBsonDocument.class);
+                database.getCollection(info.namespace().collection(), RawBsonDocument.class);
         long total = collection.estimatedDocumentCount();
         double share = (double) sampleSize / Math.max(1, total);
         boolean random = share < RANDOM_CURSOR_SHARE;
@@ -114,41 +160,63 @@ public final class LiveSource implements AutoCloseable {
                             : new Document("$match", new Document("$sampleRate", share)));
             diagnostics.note("Only the sampled documents were searched for arrays.");
         }
-        DocumentSampler sampler = new DocumentSampler(sampleSize);
+
         collection.aggregate(pipeline).forEach(document -> {
             byte[] bytes = new byte[document.getByteBuffer().remaining()];
             document.getByteBuffer().get(bytes);
             sampler.add(RawDocument.of(bytes));
             progress.update("Sampling documents", sampler.seen(), Math.min(total, sampleSize));
         });
-        return sampler.finish(namespace.toString(), share < 1 ? total : sampler.seen(), !random && !sharded);
+        return sampler.tryFinish(
+                share < 1 ? total : sampler.seen(), !random && info.currentKey().isEmpty());
     }
 
-    /** Reads the query analyzer's samples or, if there are none, the profiler's entries. */
-    public void queries(QuerySampler sampler) {
-        read(
-                "$listSampledQueries",
-                client.getDatabase("admin")
-                        .aggregate(
-                                List.of(new Document(
-                                        "$listSampledQueries", new Document("namespace", namespace.toString()))),
-                                BsonDocument.class),
-                sampler);
-        if (sampler.total() == 0) {
-            read(
-                    "system.profile",
-                    database.getCollection("system.profile", BsonDocument.class)
-                            .find(new Document("ns", namespace.toString())),
-                    sampler);
+    /** Reads the query analyzer's samples, or the profiler's entries if there are no samples or only it shows joins. */
+    public void queries(List<CollectionInfo> collections, LogReader reader) {
+        MongoCollection<BsonDocument> profile = database.getCollection("system.profile", BsonDocument.class);
+        Document names = new Document(
+                "$in",
+                collections.stream().map(each -> each.namespace().collection()).toList());
+        long sampled = 0;
+        if (read(
+                        "system.profile",
+                        profile.find(new Document("command.pipeline.$lookup.from", names))
+                                .limit(1),
+                        _ -> {})
+                == 0) {
+            for (CollectionInfo collection : collections) {
+                sampled += read(
+                        "$listSampledQueries",
+                        client.getDatabase("admin")
+                                .aggregate(
+                                        List.of(new Document(
+                                                "$listSampledQueries",
+                                                new Document(
+                                                        "namespace",
+                                                        collection.namespace().toString()))),
+                                        BsonDocument.class),
+                        reader::add);
+            }
+        }
+        if (sampled == 0) {
+            var _ = read("system.profile", profile.find(), reader::add);
+        } else {
+            diagnostics.note(
+                    "Sampled queries do not show transactions, which collections are joined, or how busy each collection is. Pass a log with --queries to count these.");
         }
     }
 
-    private void read(String source, Iterable<BsonDocument> records, QuerySampler sampler) {
+    private long read(String source, Iterable<BsonDocument> records, Consumer<BsonDocument> consumer) {
+        AtomicLong count = new AtomicLong();
         try {
-            records.forEach(record -> diagnostics.attempt(() -> source, () -> sampler.add(record)));
+            records.forEach(record -> {
+                count.incrementAndGet();
+                diagnostics.attempt(() -> source, () -> consumer.accept(record));
+            });
         } catch (MongoCommandException e) {
             diagnostics.note("Could not read queries from " + source + " (" + e.getErrorCodeName() + ").");
         }
+        return count.get();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Verification;
 import io.ostraka.lab.simulation.Growth;
+import io.ostraka.lab.simulation.PinnedRange;
 import io.ostraka.lab.simulation.QueryRouting;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.router.target.Target;
@@ -116,10 +117,17 @@ public final class Verifier {
                     .append("max", bounds.get(i + 1))
                     .append("toShard", Growth.shardId(i).name()));
         }
+        for (PinnedRange range : growth.pinnedRanges()) {
+            admin(new Document("addShardToZone", Growth.shardId(range.shard()).name()).append("zone", range.zone()));
+            admin(new Document("updateZoneKeyRange", NAMESPACE)
+                    .append("min", range.min())
+                    .append("max", range.max())
+                    .append("zone", range.zone()));
+        }
     }
 
     private void grow(double scale, ProgressListener progress) {
-        List<SampledDocument> documents = analysis.data().sample().documents();
+        List<SampledDocument> documents = analysis.sampleOf(candidate).documents();
         int periods = growth.insertShares().size();
         int loaded = 0;
         for (int period = 0; period <= periods; period++) {

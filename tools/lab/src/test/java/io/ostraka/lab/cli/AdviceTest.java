@@ -162,7 +162,8 @@ class AdviceTest {
                 page);
         assertThat(Files.readString(page))
                 .contains("&lt;img&gt;", "&lt;script&gt;", "<svg")
-                .doesNotContain("<img", "<script");
+                .containsOnlyOnce("<script")
+                .doesNotContain("<img");
     }
 
     @Test

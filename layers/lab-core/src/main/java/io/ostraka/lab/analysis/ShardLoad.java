@@ -1,0 +1,71 @@
+package io.ostraka.lab.analysis;
+
+import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.simulation.Growth;
+import io.ostraka.lab.simulation.QueryRouting;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The share of all operations that reach the busiest shard, by cause. A query counts once on each shard that it
+ * reaches. Sampling noise is removed, so that it cannot decide a ranking.
+ *
+ * @param insertShare the share of inserts in the workload
+ */
+@NullMarked
+public record ShardLoad(int shards, double insertShare, double hotInserts, double scatterGather, double hotQueries) {
+    private static final double MIN_LOGGED_SHARE = 0.05;
+    private static final double MIN_ASSUMED_SHARE = 0.2;
+
+    /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */
+    static ShardLoad of(Growth growth, QueryRouting.Tally queries, Dataset data, int shards) {
+        double even = 1.0 / shards;
+        int perPeriod =
+                data.sample().documents().size() / 2 / growth.insertShares().size();
+        double inserts = Math.max(
+                excess(growth.hottestInsertShare(), even, perPeriod, shards),
+                excess(growth.latestInsertShare(), even, growth.latestInserts(data.sample()) / 2, shards));
+        if (queries.count() == 0) {
+            return new ShardLoad(shards, 1, inserts, 0, 0);
+        }
+        double mean = queries.meanShards() / shards;
+        double skew = excess(queries.busiestReach(), mean, queries.count(), shards);
+        double assumed = inserts > mean - even + skew ? 1 - MIN_ASSUMED_SHARE : MIN_ASSUMED_SHARE;
+        double share = data.inserts() == 0
+                ? assumed
+                : Math.clamp(
+                        (double) data.inserts() / (data.inserts() + data.totalQueries()),
+                        MIN_LOGGED_SHARE,
+                        1 - MIN_LOGGED_SHARE);
+        return new ShardLoad(
+                shards, share, share * inserts, (1 - share) * Math.max(0, mean - even), (1 - share) * skew);
+    }
+
+    /** Returns by how much the largest of the shards' shares exceeds their mean, beyond what chance explains. */
+    private static double excess(double largest, double mean, int observations, int shards) {
+        double noise = Math.sqrt(2 * Math.log(shards) * mean * Math.max(0, 1 - mean) / Math.max(1, observations));
+        double tolerated = Math.min(mean + 0.9 * (1 - mean), mean + noise);
+        return largest <= tolerated ? 0 : (largest - tolerated) * (1 - mean) / (1 - tolerated);
+    }
+
+    public double even() {
+        return 1.0 / shards;
+    }
+
+    public double total() {
+        return even() + hotInserts + scatterGather + hotQueries;
+    }
+
+    /** Returns the penalty for one of the causes. Together they leave a quarter of the score if one shard gets everything. */
+    double penalty(double cause) {
+        return cause <= 0 ? 0 : 1 - Math.pow(even() / total(), exponent() * cause / (total() - even()));
+    }
+
+    /** Returns the load that would give a score, if load were the only drawback. */
+    public double equivalentTo(double score) {
+        return even() * Math.pow(100 / score, 1 / exponent());
+    }
+
+    private double exponent() {
+        return Math.log(4) / Math.log(shards);
+    }
+}

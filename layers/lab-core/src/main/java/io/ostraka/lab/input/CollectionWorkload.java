@@ -1,0 +1,86 @@
+package io.ostraka.lab.input;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Query;
+import java.util.Collection;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonNumber;
+import org.jspecify.annotations.NullMarked;
+
+/** A bounded sample of one collection's queries, and the counts of its operations. */
+@NullMarked
+final class CollectionWorkload {
+    private final Reservoir<Query> queries;
+    private long inserts;
+    private long incomplete;
+    private long fastestMillis = Long.MAX_VALUE;
+
+    CollectionWorkload(int maxQueries, long maxBytes) {
+        queries = new Reservoir<>(maxQueries, maxBytes);
+    }
+
+    void add(LogReader.Statement statement) {
+        if (statement.isInsert()) {
+            inserts += statement.entry().get("ninserted") instanceof BsonNumber count
+                            && !statement.body().containsKey("document")
+                    ? count.longValue()
+                    : Math.max(1, statement.documents().size());
+        } else if (statement.truncated()) {
+            incomplete++;
+        } else {
+            QueryParser.parse(
+                            statement.name(),
+                            statement.body(),
+                            statement.command().getDocument("let", new BsonDocument()))
+                    .ifPresent(query ->
+                            queries.add(query, RawDocument.of(statement.body()).size()));
+            if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
+                fastestMillis = Math.min(fastestMillis, millis.longValue());
+            }
+        }
+    }
+
+    void add(JoinParser.ForeignRead read) {
+        queries.add(read.query(), read.bytes());
+    }
+
+    long total() {
+        return queries.seen();
+    }
+
+    long inserts() {
+        return inserts;
+    }
+
+    long incomplete() {
+        return incomplete;
+    }
+
+    long fastestMillis() {
+        return fastestMillis;
+    }
+
+    List<Query> queries() {
+        return queries.values();
+    }
+
+    /** Notes how a log may misrepresent the workloads that were read from it. */
+    static void noteBias(Collection<CollectionWorkload> workloads, LogReader reader, Diagnostics diagnostics) {
+        workloads.stream()
+                .mapToLong(CollectionWorkload::fastestMillis)
+                .filter(millis -> millis != Long.MAX_VALUE)
+                .min()
+                .ifPresent(
+                        millis -> diagnostics.note(
+                                "The queries come from a slow-query log or the profiler, and the fastest took " + millis
+                                        + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias."));
+        long omitted = reader.unattributed()
+                + workloads.stream().mapToLong(CollectionWorkload::incomplete).sum();
+        if (omitted > 0) {
+            diagnostics.note(
+                    "Operations left out because the server logged them incompletely: " + Formats.count(omitted) + ".");
+        }
+    }
+}

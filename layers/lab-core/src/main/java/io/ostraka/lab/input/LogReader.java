@@ -1,0 +1,233 @@
+package io.ostraka.lab.input;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Extracts statements from log entries, profiler entries, sampled queries and command documents. */
+@NullMarked
+public final class LogReader {
+
+    /**
+     * One read, update, delete or batch of inserts.
+     *
+     * @param database empty if the record does not name it
+     * @param command the enclosing command, or the statement itself
+     * @param entry the log or profiler entry's attributes; empty for other sources
+     * @param repeated whether an earlier entry reported the statement, without its command
+     */
+    record Statement(
+            String name,
+            String database,
+            String collection,
+            BsonDocument body,
+            BsonDocument command,
+            BsonDocument entry,
+            boolean truncated,
+            boolean repeated) {
+        boolean isInsert() {
+            return name.equals("insert");
+        }
+
+        /** Returns the inserted documents, which logs often omit. */
+        List<BsonValue> documents() {
+            return body.isDocument("document")
+                    ? List.of(body.getDocument("document"))
+                    : body.isArray("documents") ? body.getArray("documents") : List.of();
+        }
+    }
+
+    private static final int MAX_CONNECTIONS = 100_000;
+    private static final BsonString EMPTY = new BsonString("");
+    private static final List<String> DATA_COMMANDS = List.of(
+            "find",
+            "aggregate",
+            "count",
+            "distinct",
+            "findAndModify",
+            "findandmodify",
+            "update",
+            "delete",
+            "insert",
+            "bulkWrite");
+    private static final Set<String> OTHER_COMMAND_FIELDS = Set.of(
+            "$db",
+            "insert",
+            "getMore",
+            "killCursors",
+            "explain",
+            "createIndexes",
+            "ping",
+            "hello",
+            "commitTransaction",
+            "abortTransaction");
+    private static final Set<String> TOOLS = Set.of("ostraka lab", "mongodump", "mongoexport");
+
+    private final Consumer<Statement> sink;
+    /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
+    private final Set<String> loggedStatements = new HashSet<>();
+
+    private long records;
+    private long unattributed;
+    private BsonDocument attributes = new BsonDocument();
+    private boolean repeated;
+
+    LogReader(Consumer<Statement> sink) {
+        this.sink = sink;
+    }
+
+    public void add(BsonDocument record) {
+        attributes = new BsonDocument();
+        repeated = false;
+        if (record.isString("msg")) {
+            if (text(record, "msg").equals("Slow query")) {
+                addLogEntry(record);
+            }
+        } else if (DATA_COMMANDS.contains(text(record, "cmdName"))) {
+            addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
+        } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {
+            addOperation(record, typeOf(record, "op"), false);
+        } else if (!commandName(record).isEmpty()) {
+            addCommand(commandName(record), "", record, false);
+        } else if (Collections.disjoint(record.keySet(), OTHER_COMMAND_FIELDS)) {
+            throw new IllegalArgumentException(
+                    "not a log entry or a command, such as {find: \"orders\", filter: {...}}");
+        }
+        records++;
+    }
+
+    private void addLogEntry(BsonDocument entry) {
+        BsonDocument operation = entry.getDocument("attr");
+        String type = typeOf(operation, "type");
+        if (isStatement(type)) {
+            if (loggedStatements.size() < MAX_CONNECTIONS) {
+                loggedStatements.add(text(entry, "ctx"));
+            }
+        } else if (loggedStatements.remove(text(entry, "ctx"))
+                && text(operation, "ns").endsWith(".$cmd")) {
+            repeated = true;
+        }
+        addOperation(
+                operation,
+                type,
+                entry.getDocument("truncated", new BsonDocument()).containsKey("command"));
+    }
+
+    /** Returns an operation's type. MongoDB does not label the statements of a {@code bulkWrite} by their kind. */
+    private static String typeOf(BsonDocument operation, String field) {
+        if (operation.get("command") instanceof BsonDocument command
+                && (command.isNumber("update") || command.isNumber("delete"))) {
+            return command.isNumber("update") ? "update" : "remove";
+        }
+        return text(operation, field);
+    }
+
+    private static boolean isStatement(String type) {
+        return type.equals("update") || type.equals("remove");
+    }
+
+    private void addOperation(BsonDocument operation, String type, boolean truncated) {
+        if (TOOLS.contains(text(operation, "appName"))) {
+            return;
+        }
+        attributes = operation;
+        BsonValue logged = operation.get("command", new BsonDocument());
+        // Ostraka logs the command as a string, and only its name and size if it is long.
+        if (logged instanceof BsonString string && !string.getValue().startsWith("{")) {
+            unattributed += DATA_COMMANDS.stream()
+                            .filter(name -> !name.equals("insert"))
+                            .anyMatch(string.getValue()::startsWith)
+                    ? 1
+                    : 0;
+            return;
+        }
+        BsonDocument command =
+                logged instanceof BsonString string ? ShellJson.parse(string.getValue()) : logged.asDocument();
+        String namespace = text(operation, "ns");
+
+        if (command.containsKey("$truncated")) {
+            addStatement(type, namespace, command, command, true);
+        } else if (isStatement(type) && (command.containsKey("q") || command.containsKey("filter"))) {
+            addStatement(type.equals("update") ? "update" : "delete", namespace, command, command, truncated);
+        } else {
+            String name = commandName(command);
+            boolean withoutStatements =
+                    (name.equals("update") || name.equals("delete")) && !command.containsKey(name + "s");
+            addCommand(name, namespace, command, truncated || withoutStatements);
+        }
+    }
+
+    private void addCommand(String name, String loggedNamespace, BsonDocument command, boolean truncated) {
+        String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
+        String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
+        if (name.equals("bulkWrite")) {
+            addBulkWrite(command, truncated);
+        } else if (!truncated && (name.equals("update") || name.equals("delete"))) {
+            command.getArray(name + "s")
+                    .forEach(statement -> addStatement(name, namespace, statement.asDocument(), command, false));
+        } else if (DATA_COMMANDS.contains(name)) {
+            addStatement(name.equals("findandmodify") ? "findAndModify" : name, namespace, command, command, truncated);
+        }
+    }
+
+    private void addBulkWrite(BsonDocument command, boolean truncated) {
+        BsonArray namespaces = command.getArray("nsInfo", new BsonArray());
+        for (BsonValue value : command.getArray("ops", new BsonArray())) {
+            BsonDocument statement = value.asDocument();
+            String name =
+                    statement.containsKey("insert") ? "insert" : statement.containsKey("update") ? "update" : "delete";
+            int index = statement.getNumber(name).intValue();
+            if (index < 0 || index >= namespaces.size()) {
+                throw new IllegalArgumentException("bulkWrite has no nsInfo entry " + index);
+            }
+            addStatement(name, text(namespaces.get(index).asDocument(), "ns"), statement, command, truncated);
+        }
+    }
+
+    private void addStatement(
+            String name, String namespace, BsonDocument statement, BsonDocument command, boolean truncated) {
+        sink.accept(new Statement(
+                name,
+                databaseOf(namespace),
+                namespace.substring(namespace.indexOf('.') + 1),
+                statement,
+                command,
+                attributes,
+                truncated,
+                repeated));
+    }
+
+    /** Finds the command name in any position, because JSON tools may reorder fields. */
+    private static String commandName(BsonDocument command) {
+        return DATA_COMMANDS.stream()
+                .filter(name -> name.equals("bulkWrite")
+                        ? command.containsKey(name)
+                        : command.isString(name) && !text(command, name).isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String databaseOf(String namespace) {
+        return namespace.substring(0, Math.max(0, namespace.indexOf('.')));
+    }
+
+    private static String text(BsonDocument document, String field) {
+        return document.getString(field, EMPTY).getValue();
+    }
+
+    long records() {
+        return records;
+    }
+
+    /** Returns the number of queries that were logged without their collection. */
+    long unattributed() {
+        return unattributed;
+    }
+}

@@ -1,0 +1,247 @@
+package io.ostraka.lab.plan;
+
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.analysis.KeyRules;
+import io.ostraka.lab.input.DatabaseSample;
+import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.Product;
+import io.ostraka.lab.model.ProgressListener;
+import io.ostraka.lab.model.Scenario;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides which collections to shard, analyzes them, and assembles the plan. */
+@NullMarked
+public final class DatabasePlanner {
+    /** Unsharded collections may add this much to the primary shard's even share of the data and of the operations. */
+    private static final double UNSHARDED_ALLOWANCE = 0.2;
+
+    private static final int MIN_DOCUMENTS = 1_000;
+    private static final int MAX_ZONED_KEYS = 12;
+
+    private final DatabaseSample input;
+    private final Scenario scenario;
+    private final ProgressListener progress;
+    private final long bytes;
+    private final long operations;
+    private final Optional<Zoning> zoning;
+    private final Map<String, String> unchanged;
+    private final Map<String, Analysis> analyses = new TreeMap<>();
+    private final Map<String, List<KeyChoice>> choices = new TreeMap<>();
+
+    private DatabasePlanner(
+            DatabaseSample input, Scenario scenario, Optional<FieldPath> zoneField, ProgressListener progress) {
+        this.input = input;
+        this.scenario = scenario;
+        this.progress = progress;
+        bytes = input.bytes();
+        operations = input.collections().stream()
+                .mapToLong(data -> data.totalQueries() + data.inserts())
+                .sum();
+        unchanged = new TreeMap<>(input.unusable());
+        zoning = zoneField
+                .map(field -> Zoning.require(field, input.collections(), scenario.shards()))
+                .or(() -> Zoning.propose(input.collections(), scenario.shards()));
+    }
+
+    /** Plans a database. {@code time} and the scenario's tenant apply to the collections that have these fields. */
+    public static DatabasePlan plan(
+            DatabaseSample input,
+            Scenario scenario,
+            Optional<FieldPath> time,
+            Optional<FieldPath> zoneField,
+            ProgressListener progress) {
+        Stream.concat(time.stream(), scenario.tenant().stream())
+                .filter(field -> input.collections().stream().noneMatch(data -> has(data, field)))
+                .forEach(field -> {
+                    throw new LabException("no collection has a usable field " + Formats.name(field.text()));
+                });
+        DatabasePlanner planner = new DatabasePlanner(input, scenario, zoneField, progress);
+        planner.select().forEach(data -> planner.analyze(data, time));
+        return planner.assemble();
+    }
+
+    private static boolean has(Dataset data, FieldPath field) {
+        return KeyRules.unusableValue(field.text(), data.sample()).isEmpty()
+                && KeyRules.absence(field.text(), data.sample()).isEmpty();
+    }
+
+    private static String name(Dataset data) {
+        return data.collection().namespace().collection();
+    }
+
+    private double dataShare(Dataset data) {
+        return (double) data.sample().collectionBytes() / bytes;
+    }
+
+    private double operationShare(Dataset data) {
+        return (double) (data.totalQueries() + data.inserts()) / Math.max(1, operations);
+    }
+
+    private boolean isZoned(String collection) {
+        return zoning.filter(zones -> zones.appliesTo(collection)).isPresent();
+    }
+
+    /** Leaves the lightest collections on the primary shard for as long as it has room. */
+    private List<Dataset> select() {
+        double dataLeft = UNSHARDED_ALLOWANCE / scenario.shards();
+        double operationsLeft = dataLeft;
+        List<Dataset> selected = new ArrayList<>();
+        for (Dataset data : input.collections().stream()
+                .sorted(Comparator.comparingDouble(each -> Math.max(dataShare(each), operationShare(each))))
+                .toList()) {
+            boolean light = dataShare(data) <= dataLeft && operationShare(data) <= operationsLeft;
+            if (data.collection().currentKey().isPresent()
+                    || isZoned(name(data))
+                    || (!light && data.sample().total() >= MIN_DOCUMENTS)) {
+                selected.add(data);
+                continue;
+            }
+            unchanged.put(
+                    name(data),
+                    "it has " + Formats.percent(dataShare(data)) + " of the data and "
+                            + Formats.percent(operationShare(data)) + " of the operations"
+                            + (light
+                                    ? ""
+                                    : ", but only " + data.sample().total()
+                                            + " documents; cache it, or plan again with more data"));
+            dataLeft -= dataShare(data);
+            operationsLeft -= operationShare(data);
+        }
+        return selected;
+    }
+
+    private void analyze(Dataset data, Optional<FieldPath> time) {
+        String name = name(data);
+        Scenario own = new Scenario(
+                scenario.shards(),
+                Math.max(1, (long) (dataShare(data) * scenario.bytes())),
+                scenario.chunkBytes(),
+                scenario.tenant().filter(field -> has(data, field)),
+                scenario.target());
+        BiFunction<List<ShardKey>, Boolean, Analysis> run = (keys, generate) -> Analysis.run(
+                data,
+                own,
+                new Analysis.Options(keys, generate, time.filter(field -> has(data, field)), Analysis.MAX_PARALLEL),
+                (_, done, total) -> progress.update("Simulating " + Formats.excerpt(name), done, total));
+        Analysis analysis = run.apply(sharedKeys(name), true);
+        List<KeyChoice> options = KeyChoice.all(analysis, true);
+        if (isZoned(name)) {
+            List<ShardKey> keys = options.stream()
+                    .map(choice -> zoning.orElseThrow().prefix(choice.key()))
+                    .filter(key -> key.size() > 1)
+                    .distinct()
+                    .limit(MAX_ZONED_KEYS)
+                    .toList();
+            analysis = run.apply(keys, false);
+            // A global index would store values outside their zone.
+            options = KeyChoice.all(analysis, false).stream()
+                    .filter(choice ->
+                            keys.contains(choice.key()) && choice.globalUnique().isEmpty())
+                    .toList();
+            if (options.isEmpty()) {
+                throw new LabException("--zone-by: " + Formats.excerpt(name) + " cannot be sharded by that field: "
+                        + obstacle(analysis));
+            }
+        }
+        if (options.isEmpty()) {
+            unchanged.put(name, "no key is possible: " + obstacle(analysis) + "; --collection shows the choices");
+        } else {
+            analyses.put(name, analysis);
+            choices.put(name, options);
+        }
+    }
+
+    private static String obstacle(Analysis analysis) {
+        return analysis.blocked().stream()
+                .flatMap(best -> Stream.ofNullable(analysis.rejected().get(best.key())))
+                .findFirst()
+                .or(() -> analysis.rejected().values().stream().findFirst())
+                .orElse("its options or indexes allow no key");
+    }
+
+    /** Returns the keys on fields by which a collection joins others or shares transactions with them. */
+    private List<ShardKey> sharedKeys(String collection) {
+        Stream<String> joined = input.collections().stream()
+                .flatMap(data -> input.workload().joins(name(data)).keySet().stream())
+                .filter(join -> join.source().equals(collection))
+                .flatMap(join -> join.localField().stream());
+        Stream<String> written = input.workload().transactions().entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .flatMap(entry -> entry.getKey().sharedValues().stream())
+                .flatMap(fields -> fields.getOrDefault(collection, Set.of()).stream());
+        return Stream.concat(joined, written)
+                .filter(field -> field.matches("[^$.]+(\\.[^$.]+)*"))
+                .distinct()
+                .limit(6)
+                .flatMap(field -> Stream.of(new BsonInt32(1), new BsonString("hashed"))
+                        .map(kind -> ShardKey.parse(new BsonDocument(field, kind))))
+                .toList();
+    }
+
+    private DatabasePlan assemble() {
+        JointChoice search = new JointChoice(
+                input.collections().stream().map(DatabasePlanner::name).collect(Collectors.toSet()),
+                choices,
+                input.workload(),
+                scenario.shards());
+        Map<String, JointChoice.Placement> placements = search.optimize(analyses.values().stream()
+                .map(Analysis::data)
+                .filter(data -> scenario.target() == Product.OSTRAKA
+                        && !isZoned(name(data))
+                        && !data.collection().isTimeSeries())
+                .map(DatabasePlanner::name)
+                .collect(Collectors.toSet()));
+        Map<Integer, Namespace> leaders = new HashMap<>();
+        List<DatabasePlan.ShardedCollection> sharded = new ArrayList<>();
+        for (Analysis analysis : analyses.values().stream()
+                .sorted(Comparator.comparingLong(each -> -each.scenario().bytes()))
+                .toList()) {
+            Dataset data = analysis.data();
+            JointChoice.Placement placement = Objects.requireNonNull(placements.get(name(data)));
+            Optional<Namespace> leader = placement.group().isEmpty()
+                    ? Optional.empty()
+                    : Optional.ofNullable(leaders.putIfAbsent(
+                            placement.group().getAsInt(), data.collection().namespace()));
+            sharded.add(new DatabasePlan.ShardedCollection(
+                    analysis, placement.choice(), leader, isZoned(name(data)), operationShare(data)));
+        }
+        return new DatabasePlan(input.name(), scenario, sharded, unchanged, search.locality(), zoning, notes());
+    }
+
+    private List<String> notes() {
+        List<String> notes = new ArrayList<>(input.notes());
+        if (scenario.bytes() > 2 * bytes) {
+            notes.add("The input holds " + Formats.bytes((double) bytes) + ". The projection to "
+                    + Formats.bytes((double) scenario.bytes())
+                    + " (--size) assumes that collections and frequent values keep their share.");
+        }
+        Map<String, List<String>> collectionsByDoubt = new LinkedHashMap<>();
+        analyses.forEach((name, analysis) -> analysis.doubts()
+                .forEach(doubt -> collectionsByDoubt
+                        .computeIfAbsent(doubt, _ -> new ArrayList<>())
+                        .add(Formats.name(name))));
+        collectionsByDoubt.forEach((doubt, names) -> notes.add(String.join(", ", names) + ": " + doubt));
+        return notes;
+    }
+}

@@ -1,0 +1,207 @@
+package io.ostraka.lab.plan;
+
+import io.ostraka.lab.input.DatabaseWorkload;
+import io.ostraka.lab.model.Join;
+import io.ostraka.lab.model.TransactionShape;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the keys of several collections together, by a local search over the groups that could be colocated. */
+@NullMarked
+final class JointChoice {
+    /** A collection's key, and the colocation group that it belongs to. */
+    record Placement(KeyChoice choice, OptionalInt group) {}
+
+    private record Field(String collection, String name) {}
+
+    /** Colocation restricts splits and resharding, so it must save more than this. */
+    private static final double COLOCATION_COST = 1.01;
+
+    private final Map<String, List<KeyChoice>> choices;
+    private final DatabaseWorkload workload;
+    private final Map<String, Map<Join, Double>> joins = new TreeMap<>();
+    private final Map<TransactionShape, Long> transactions;
+    private final int shards;
+    private Map<String, Placement> current = new TreeMap<>();
+
+    /** Starts with each collection's own best key. Collections without choices stay unsharded. */
+    JointChoice(Set<String> collections, Map<String, List<KeyChoice>> choices, DatabaseWorkload workload, int shards) {
+        this.choices = choices;
+        this.workload = workload;
+        this.shards = shards;
+        transactions = workload.transactions();
+        collections.forEach(name -> joins.put(name, workload.joins(name)));
+        choices.forEach((name, list) -> current.put(name, new Placement(list.getFirst(), OptionalInt.empty())));
+    }
+
+    /** Improves the placements until no step lowers the cost. Only the given collections may be colocated. */
+    Map<String, Placement> optimize(Set<String> colocatable) {
+        List<Set<Field>> related = relatedFields();
+        double before;
+        do {
+            before = cost(current);
+            choices.forEach((name, list) -> list.forEach(
+                    choice -> adoptIfCheaper(with(current, name, new Placement(choice, OptionalInt.empty())))));
+            for (int group = 0; group < related.size(); group++) {
+                List<Field> fields = related.get(group).stream()
+                        .filter(field -> colocatable.contains(field.collection))
+                        .toList();
+                adoptIfCheaper(colocate(fields, true, 2 * group));
+                adoptIfCheaper(colocate(fields, false, 2 * group + 1));
+            }
+        } while (cost(current) < before);
+        return current;
+    }
+
+    private void adoptIfCheaper(Map<String, Placement> trial) {
+        current = cost(trial) < cost(current) ? trial : current;
+    }
+
+    private static Map<String, Placement> with(Map<String, Placement> base, String name, Placement placement) {
+        Map<String, Placement> changed = new TreeMap<>(base);
+        changed.put(name, placement);
+        return changed;
+    }
+
+    /** Puts all collections in a group, and then takes out those that do better outside. */
+    private Map<String, Placement> colocate(List<Field> fields, boolean hashed, int group) {
+        Map<String, Placement> trial = new TreeMap<>(current);
+        // A group never splits a shared value, so further key fields would not help.
+        choices.forEach((name, list) -> list.stream()
+                .filter(choice -> choice.key().size() == 1
+                        && choice.key().isHashed(0) == hashed
+                        && fields.contains(new Field(name, choice.leadingField())))
+                .findFirst()
+                .ifPresent(choice -> trial.put(name, new Placement(choice, OptionalInt.of(group)))));
+        current.forEach((name, previous) -> {
+            if (cost(with(trial, name, previous)) < cost(trial)) {
+                trial.put(name, previous);
+            }
+        });
+        return trial;
+    }
+
+    /** Returns the sets of fields that joins or transactions show to hold the same values. */
+    private List<Set<Field>> relatedFields() {
+        List<Set<Field>> sets = new ArrayList<>();
+        joins.forEach((foreign, counts) -> counts.keySet()
+                .forEach(join -> join.localField()
+                        .ifPresent(local -> relate(
+                                sets,
+                                List.of(
+                                        new Field(join.source(), local),
+                                        new Field(foreign, join.foreignFields().getFirst()))))));
+        long total = transactions.values().stream().mapToLong(count -> count).sum();
+        transactions.forEach((shape, count) -> {
+            // Rare shapes come from values that are equal by chance.
+            if (count * 50 >= total) {
+                shape.sharedValues()
+                        .forEach(shared -> relate(
+                                sets,
+                                shared.entrySet().stream()
+                                        .flatMap(entry ->
+                                                entry.getValue().stream().map(name -> new Field(entry.getKey(), name)))
+                                        .toList()));
+            }
+        });
+        return sets;
+    }
+
+    private static void relate(List<Set<Field>> sets, List<Field> fields) {
+        List<Set<Field>> overlapping =
+                sets.stream().filter(set -> !Collections.disjoint(set, fields)).toList();
+        Set<Field> merged = new HashSet<>(fields);
+        overlapping.forEach(merged::addAll);
+        sets.removeAll(overlapping);
+        sets.add(merged);
+    }
+
+    private double cost(Map<String, Placement> placements) {
+        double cost = placements.entrySet().stream()
+                .mapToDouble(entry -> Math.max(1, workload.operations(entry.getKey()))
+                        * entry.getValue().choice.cost()
+                        * (entry.getValue().group.isPresent() ? COLOCATION_COST : 1))
+                .sum();
+        return cost
+                + (joinsAcrossShards(placements)
+                                + KeyChoice.DISTRIBUTED_WRITE_REQUESTS * transactionsAcrossShards(placements))
+                        / shards;
+    }
+
+    DatabasePlan.Locality locality() {
+        Map<String, Placement> separate = new TreeMap<>();
+        current.forEach((name, placement) -> separate.put(name, new Placement(placement.choice, OptionalInt.empty())));
+        return new DatabasePlan.Locality(
+                new DatabasePlan.Count(
+                        Math.round(joins.values().stream()
+                                .flatMap(counts -> counts.values().stream())
+                                .mapToDouble(count -> count)
+                                .sum()),
+                        Math.round(joinsAcrossShards(current)),
+                        Math.round(joinsAcrossShards(separate))),
+                new DatabasePlan.Count(
+                        transactions.values().stream().mapToLong(count -> count).sum(),
+                        Math.round(transactionsAcrossShards(current)),
+                        Math.round(transactionsAcrossShards(separate))));
+    }
+
+    private double joinsAcrossShards(Map<String, Placement> placements) {
+        return joins.entrySet().stream()
+                .flatMapToDouble(foreign -> foreign.getValue().entrySet().stream()
+                        .filter(join -> !isLocal(
+                                join.getKey(),
+                                placements.get(join.getKey().source()),
+                                placements.get(foreign.getKey())))
+                        .mapToDouble(Map.Entry::getValue))
+                .sum();
+    }
+
+    private static boolean isLocal(Join join, @Nullable Placement source, @Nullable Placement foreign) {
+        if (source == null || foreign == null) {
+            return source == null && foreign == null;
+        }
+        return source.group.isPresent()
+                && source.group.equals(foreign.group)
+                && join.localField().equals(Optional.of(source.choice.leadingField()))
+                && join.foreignFields().contains(foreign.choice.leadingField());
+    }
+
+    /** Two unrelated documents are on one shard by chance, once in as many times as there are shards. */
+    private double transactionsAcrossShards(Map<String, Placement> placements) {
+        return (1 - 1.0 / shards)
+                * transactions.entrySet().stream()
+                        .filter(entry -> !isLocal(entry.getKey(), placements))
+                        .mapToLong(Map.Entry::getValue)
+                        .sum();
+    }
+
+    private static boolean isLocal(TransactionShape shape, Map<String, Placement> placements) {
+        List<Placement> sharded = shape.collections().stream()
+                .flatMap(name -> Stream.ofNullable(placements.get(name)))
+                .toList();
+        if (sharded.size() < shape.collections().size()) {
+            return sharded.isEmpty();
+        }
+        OptionalInt group = sharded.getFirst().group;
+        return (sharded.size() == 1
+                        || (group.isPresent() && sharded.stream().allMatch(each -> each.group.equals(group))))
+                && sharded.stream()
+                        .map(Placement::choice)
+                        .allMatch(choice -> choice.globalUnique().isEmpty()
+                                && choice.lookupIndexes().isEmpty()
+                                && (choice.key().isHashed(0) || !choice.key().hasHashed()))
+                && shape.sharesValue(name ->
+                        Objects.requireNonNull(placements.get(name)).choice.leadingField());
+    }
+}

@@ -1,0 +1,173 @@
+package io.ostraka.lab.plan;
+
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.analysis.Broadcast;
+import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.analysis.KeyRules;
+import io.ostraka.lab.analysis.ShardLoad;
+import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Product;
+import io.ostraka.lab.model.Query;
+import io.ostraka.lab.model.Sample;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A shard key with the global indexes that it needs or that pay off under it.
+ *
+ * @param globalUnique the unique indexes that must become global
+ * @param broadcasts the queries that remain untargeted
+ * @param load the requests on the busiest shard for each operation on the collection
+ */
+@NullMarked
+public record KeyChoice(
+        Candidate candidate,
+        List<BsonDocument> globalUnique,
+        List<LookupIndex> lookupIndexes,
+        List<Broadcast> broadcasts,
+        double load) {
+
+    /**
+     * A proposed global index. Shares are of the collection's operations.
+     *
+     * @param servedShare the broadcasts that it targets
+     * @param writeShare the writes that must maintain it
+     * @param saving the reduction of {@link KeyChoice#load}
+     */
+    public record LookupIndex(
+            String field, double servedShare, double shardsPerLookup, double writeShare, double saving) {
+        public BsonDocument key() {
+            return new BsonDocument(field, new BsonInt32(1));
+        }
+    }
+
+    /** The requests that a second participant adds to a write: its statement and the two-phase commit. */
+    static final int DISTRIBUTED_WRITE_REQUESTS = 4;
+
+    private static final int MAX_LOOKUP_INDEXES = 2;
+    private static final double MIN_SAVING = 0.15;
+    private static final double COST_PER_INDEX = 1.05;
+
+    /** Returns the choices for a collection, cheapest first. */
+    static List<KeyChoice> all(Analysis analysis, boolean proposeIndexes) {
+        boolean ostraka = analysis.scenario().target() == Product.OSTRAKA;
+        Map<String, Double> owners = new HashMap<>();
+        return Stream.concat(analysis.candidates().stream(), ostraka ? analysis.blocked().stream() : Stream.empty())
+                .map(candidate -> of(
+                        analysis,
+                        candidate,
+                        ostraka && proposeIndexes,
+                        field -> owners.computeIfAbsent(field, _ -> ownersPerValue(analysis, field))))
+                .sorted(Comparator.comparingDouble(KeyChoice::cost))
+                .toList();
+    }
+
+    private static KeyChoice of(
+            Analysis analysis, Candidate candidate, boolean proposeIndexes, ToDoubleFunction<String> owners) {
+        CollectionInfo collection = analysis.data().collection();
+        Product target = analysis.scenario().target();
+        ShardLoad base = candidate.measures().load();
+        List<BsonDocument> unique = KeyRules.conflictingIndexes(candidate.key(), collection, target);
+        List<Broadcast> broadcasts = new ArrayList<>(Broadcast.of(analysis, candidate));
+        Function<String, LookupIndex> rate =
+                field -> rate(analysis, base, broadcasts, field, owners.applyAsDouble(field));
+        double load = base.total();
+        for (BsonDocument index : Stream.concat(
+                        unique.stream(), collection.globalIndexes().stream().filter(_ -> target == Product.OSTRAKA))
+                .toList()) {
+            String field = index.getDocument("key").getFirstKey();
+            load -= rate.apply(field).saving;
+            broadcasts.removeIf(broadcast -> broadcast.indexable().contains(field));
+        }
+        List<LookupIndex> proposed = new ArrayList<>();
+        while (proposeIndexes && proposed.size() < MAX_LOOKUP_INDEXES) {
+            Optional<LookupIndex> best = broadcasts.stream()
+                    .flatMap(broadcast -> broadcast.indexable().stream())
+                    .distinct()
+                    .map(rate)
+                    .max(Comparator.comparingDouble(LookupIndex::saving));
+            if (best.isEmpty() || best.get().saving < MIN_SAVING * load) {
+                break;
+            }
+            proposed.add(best.get());
+            load -= best.get().saving;
+            broadcasts.removeIf(broadcast -> broadcast.indexable().contains(best.get().field));
+        }
+        return new KeyChoice(candidate, unique, proposed, broadcasts, Math.max(base.even(), load));
+    }
+
+    private static LookupIndex rate(
+            Analysis analysis, ShardLoad load, List<Broadcast> broadcasts, String field, double owners) {
+        List<Query> queries = analysis.data().queries();
+        FieldPath path = FieldPath.of(field);
+        double queryShare = 1 - load.insertShare();
+        double served = queryShare
+                * broadcasts.stream()
+                        .filter(broadcast -> broadcast.indexable().contains(field))
+                        .mapToDouble(Broadcast::share)
+                        .sum();
+        double writes = load.insertShare()
+                + queryShare
+                        * queries.stream()
+                                .filter(query -> query.isDelete() || query.modifies(path))
+                                .count()
+                        / Math.max(1, queries.size());
+        return new LookupIndex(
+                field,
+                served,
+                1 + owners,
+                writes,
+                (served * (load.shards() - 1 - owners) - writes * DISTRIBUTED_WRITE_REQUESTS) / load.shards());
+    }
+
+    /** Estimates the shards that hold a typical document's value, if documents are placed independently of it. */
+    private static double ownersPerValue(Analysis analysis, String field) {
+        Sample sample = analysis.data().sample();
+        int shards = analysis.scenario().shards();
+        FieldPath path = FieldPath.of(field);
+        Collection<Long> counts = sample.documents().stream()
+                .map(document -> document.get(path))
+                .filter(value -> !value.isNull())
+                .collect(Collectors.groupingBy(value -> value, Collectors.counting()))
+                .values();
+        if (counts.isEmpty()) {
+            return shards;
+        }
+        double sampledPeers =
+                counts.stream().mapToDouble(count -> count * (count - 1.0)).sum()
+                        / counts.stream().mapToLong(count -> count).sum();
+        double matches = 1 + sampledPeers * sample.total() / sample.documents().size();
+        return shards * (1 - Math.pow(1 - 1.0 / shards, matches));
+    }
+
+    public ShardKey key() {
+        return candidate.key();
+    }
+
+    String leadingField() {
+        return key().fields().getFirst();
+    }
+
+    /** Returns the load, raised by the drawbacks that are not load, such as jumbo chunks. */
+    double cost() {
+        ShardLoad base = candidate.measures().load();
+        return load
+                * base.equivalentTo(candidate.score())
+                / base.total()
+                * Math.pow(COST_PER_INDEX, globalUnique.size() + lookupIndexes.size());
+    }
+}

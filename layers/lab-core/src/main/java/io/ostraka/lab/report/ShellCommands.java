@@ -1,0 +1,189 @@
+package io.ostraka.lab.report;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.analysis.KeyRules;
+import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Query;
+import io.ostraka.lab.simulation.PinnedRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes the mongosh statements that give a collection a shard key. */
+@NullMarked
+final class ShellCommands {
+    private final CollectionInfo collection;
+    private final Candidate candidate;
+    private final List<BsonDocument> conflicts;
+    private final String namespace;
+    private final String collation;
+    private final String arguments;
+
+    ShellCommands(Analysis analysis, Candidate candidate) {
+        this.candidate = candidate;
+        collection = analysis.data().collection();
+        conflicts = KeyRules.conflictingIndexes(
+                candidate.key(), collection, analysis.scenario().target());
+        namespace = Formats.quote(collection.namespace().toString());
+        collation = collection.collation().isPresent() ? ", collation: {locale: \"simple\"}" : "";
+        arguments =
+                namespace + ", key: " + Formats.shellArgument(candidate.key().pattern());
+    }
+
+    /** Returns all steps for a collection that is planned alone. */
+    List<String> adopt() {
+        List<String> lines = new ArrayList<>(setKey());
+        redistribute()
+                .ifPresent(command -> lines.addAll(List.of(
+                        "// Optional, for existing data: copy it into one range per shard, as simulated.", command)));
+        lines.addAll(spreadDominantValues());
+        return lines;
+    }
+
+    List<String> setKey() {
+        if (collection.isShardedBy(candidate.key())) {
+            return List.of("// The collection already has this shard key.");
+        }
+        List<String> lines = new ArrayList<>();
+        createIndex().ifPresent(lines::add);
+        if (collection.currentKey().isEmpty()) {
+            lines.add("db.adminCommand({shardCollection: " + arguments + collation
+                    + (conflicts.isEmpty() ? "" : ", globalUniqueIndexes: true") + "});");
+        } else {
+            conflicts.forEach(index -> lines.add(makeGlobal(index)));
+            lines.add(
+                    collection.isRefinedBy(candidate.key())
+                            ? "db.adminCommand({refineCollectionShardKey: " + arguments + "});"
+                            : reshard(""));
+        }
+        return lines;
+    }
+
+    /** Returns the command that spreads a newly sharded collection at once. */
+    Optional<String> redistribute() {
+        return collection.currentKey().isPresent() || collection.isTimeSeries()
+                ? Optional.empty()
+                : Optional.of(reshard(", forceRedistribution: true"));
+    }
+
+    private String reshard(String options) {
+        return "db.adminCommand({reshardCollection: " + arguments + collation + ", numInitialChunks: "
+                + (candidate.measures().growth().initialSplits().size() + 1) + options + "});";
+    }
+
+    String colocateWith(Namespace leader) {
+        return "db.adminCommand({shardCollection: " + arguments + collation + ", colocateWith: "
+                + Formats.quote(leader.toString()) + "});";
+    }
+
+    String leaveGroup(ShardKey current) {
+        return "db.adminCommand({shardCollection: " + namespace + ", key: " + Formats.shellArgument(current.pattern())
+                + collation + ", colocateWith: false});";
+    }
+
+    /** Creates a global index, or converts the ordinary one with that key. */
+    String globalIndex(BsonDocument key) {
+        return makeGlobal(collection.indexes().stream()
+                .filter(index -> index.getDocument("key").keySet().equals(key.keySet())
+                        && index.getDocument("key").isNumber(key.getFirstKey()))
+                .findFirst()
+                .orElse(new BsonDocument("key", key)));
+    }
+
+    private String makeGlobal(BsonDocument index) {
+        BsonDocument options = index.clone().append("storageEngine", BsonDocument.parse("{ostraka: {global: true}}"));
+        options.keySet().removeAll(Set.of("v", "key", "ns", "background"));
+        options.computeIfPresent(
+                "collation",
+                (_, rules) -> Query.portableCollation(rules.asDocument()).toBson());
+        return handle() + ".createIndex(" + Formats.shellArgument(index.getDocument("key")) + ", " + literal(options)
+                + ");";
+    }
+
+    List<String> spreadDominantValues() {
+        List<PinnedRange> ranges = candidate.measures().growth().pinnedRanges();
+        if (ranges.isEmpty()) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>(List.of(
+                "// Spread the busiest values, which have too little data for the balancer to do so.",
+                assignShards(ranges.stream().map(PinnedRange::zone).distinct().toList())));
+        ranges.forEach(range -> lines.add(zoneRange(range.min(), range.max(), range.zone())));
+        return lines;
+    }
+
+    /** Gives each zone of a list the next shard. */
+    static String assignShards(List<String> zones) {
+        return "for (const [i, zone] of " + zones.stream().map(Formats::quote).toList()
+                + ".entries()) { const {shards} = db.adminCommand({listShards: 1}); sh.addShardToZone(shards[i % shards.length]._id, zone); }";
+    }
+
+    String zoneRange(BsonDocument min, BsonDocument max, String zone) {
+        return "sh.updateZoneKeyRange(" + namespace + ", " + literal(min) + ", " + literal(max) + ", "
+                + Formats.quote(zone) + ");";
+    }
+
+    /** Returns a JavaScript expression that keeps a value's type and precision. */
+    private static String literal(BsonValue value) {
+        return switch (value) {
+            case BsonDocument document ->
+                document.entrySet().stream()
+                        .map(field -> Formats.name(field.getKey()) + ": " + literal(field.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case BsonString text -> Formats.quote(text.getValue());
+            case BsonInt32 number -> String.valueOf(number.getValue());
+            case BsonBoolean flag -> String.valueOf(flag.getValue());
+            case BsonInt64 number -> "Long(\"" + number.getValue() + "\")";
+            case BsonMinKey _ -> "MinKey()";
+            case BsonMaxKey _ -> "MaxKey()";
+            default ->
+                "EJSON.deserialize("
+                        + new BsonDocument("v", value)
+                                .toJson(JsonWriterSettings.builder()
+                                        .outputMode(JsonMode.EXTENDED)
+                                        .build())
+                        + ", {relaxed: false}).v";
+        };
+    }
+
+    String handle() {
+        return "db.getSiblingDB(" + Formats.quote(collection.namespace().database()) + ").getCollection("
+                + Formats.quote(collection.namespace().collection()) + ")";
+    }
+
+    private Optional<String> createIndex() {
+        // The listing does not show whether a longer index is multikey, so only an exact match counts.
+        List<BsonDocument> samePattern = collection.indexes().stream()
+                .filter(index ->
+                        index.getDocument("key").size() == candidate.key().size()
+                                && candidate.key().isSupportedBy(index.getDocument("key")))
+                .toList();
+        if (samePattern.stream()
+                .anyMatch(index -> Collections.disjoint(
+                        index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))) {
+            return Optional.empty();
+        }
+        String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
+        return Optional.of(handle() + ".createIndex("
+                + Formats.shellArgument(candidate.key().pattern())
+                + (options.isEmpty() ? "" : ", {" + options.substring(2) + "}") + ");");
+    }
+}

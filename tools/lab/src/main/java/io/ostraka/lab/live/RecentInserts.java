@@ -1,0 +1,98 @@
+package io.ostraka.lab.live;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.DocumentSampler;
+import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.SampledDocument;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads recent inserts, in their true order, from the history that a change stream can replay. */
+@NullMarked
+final class RecentInserts {
+    private static final int MAX_PER_COLLECTION = 2_000;
+    private static final long MAX_BYTES = 32L << 20;
+    private static final List<Duration> PERIODS = List.of(Duration.ofMinutes(1), Duration.ofHours(1));
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
+
+    private RecentInserts() {}
+
+    static Map<String, List<SampledDocument>> read(
+            MongoDatabase database, List<CollectionInfo> collections, Diagnostics diagnostics) {
+        List<String> wanted = new ArrayList<>(collections.stream()
+                .filter(each -> !each.isTimeSeries())
+                .map(each -> each.namespace().collection())
+                .toList());
+        Map<String, List<SampledDocument>> found = new HashMap<>();
+        try {
+            for (Duration period : PERIODS) {
+                if (!wanted.isEmpty()
+                        && database.runCommand(new Document("hello", 1)).get("operationTime")
+                                instanceof BsonTimestamp now) {
+                    replay(database, wanted, now, period)
+                            .forEach((name, inserts) -> found.merge(
+                                    name,
+                                    List.copyOf(inserts),
+                                    (newer, longer) -> longer.size() > newer.size() ? longer : newer));
+                    wanted.removeIf(name -> found.getOrDefault(name, List.of()).size() >= MAX_PER_COLLECTION / 4);
+                }
+            }
+        } catch (MongoCommandException e) {
+            if (found.isEmpty()) {
+                diagnostics.note("Could not read recent inserts from a change stream (" + e.getErrorCodeName() + ").");
+            }
+        }
+        return found;
+    }
+
+    private static Map<String, Deque<SampledDocument>> replay(
+            MongoDatabase database, List<String> names, BsonTimestamp now, Duration period) {
+        List<Document> pipeline = List.of(new Document(
+                "$match", new Document("operationType", "insert").append("ns.coll", new Document("$in", names))));
+        var stream = names.size() == 1
+                ? database.getCollection(names.getFirst()).watch(pipeline, BsonDocument.class)
+                : database.watch(pipeline, BsonDocument.class);
+        Map<String, Deque<SampledDocument>> inserts = new HashMap<>();
+        long deadline = Clock.SYSTEM.nanos() + TIME_LIMIT.toNanos();
+        long bytes = 0;
+        try (var cursor = stream.startAtOperationTime(new BsonTimestamp(now.getTime() - (int) period.toSeconds(), 1))
+                .maxAwaitTime(100, TimeUnit.MILLISECONDS)
+                .batchSize(1_000)
+                .withDocumentClass(BsonDocument.class)
+                .cursor()) {
+            for (int emptyBatches = 0; emptyBatches < 3 && bytes < MAX_BYTES && Clock.SYSTEM.nanos() - deadline < 0; ) {
+                BsonDocument event = cursor.tryNext();
+                if (event == null) {
+                    emptyBatches++;
+                    continue;
+                }
+                if (event.getTimestamp("clusterTime").getTime() > now.getTime()) {
+                    break;
+                }
+                SampledDocument document = DocumentSampler.reduced(RawDocument.of(event.getDocument("fullDocument")));
+                Deque<SampledDocument> latest = inserts.computeIfAbsent(
+                        event.getDocument("ns").getString("coll").getValue(), _ -> new ArrayDeque<>());
+                latest.add(document);
+                bytes += document.fields().size()
+                        - (latest.size() > MAX_PER_COLLECTION
+                                ? latest.remove().fields().size()
+                                : 0);
+            }
+        }
+        return inserts;
+    }
+}

@@ -1,0 +1,171 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares the lab's recommendations with the true history of generated applications. */
+class GeneratedAdviceTest {
+    private static final long FIRST_SEED = Long.getLong("ostraka.seed", 1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void recommendsWellForAFewApplications() throws IOException {
+        assertThat(misses(3)).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(1_800)
+    void recommendsWellFor95PercentOf200Applications() throws IOException {
+        assertThat(misses(200)).hasSizeLessThanOrEqualTo(10);
+    }
+
+    private List<String> misses(int applications) throws IOException {
+        List<String> misses = new ArrayList<>();
+        List<String> unwarned = new ArrayList<>();
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + applications; seed++) {
+            GeneratedApplication application = new GeneratedApplication(seed);
+            List<Document> candidates = application.rank(directory);
+            Document best = trueBest(application, candidates);
+            HistoryReplay chosen = HistoryReplay.of(application, candidates.getFirst());
+            double least = HistoryReplay.of(application, best).load();
+            String outcome = String.format(
+                    Locale.ROOT,
+                    "seed %d (%s): %s has load %.2f, %s has %.2f",
+                    seed,
+                    application,
+                    describe(candidates.getFirst()),
+                    chosen.load(),
+                    describe(best),
+                    least);
+            if (chosen.load() > 1.2 * least) {
+                misses.add(outcome);
+            }
+            if (chosen.insertShare() > 2.0 / application.shards
+                    && !candidates.getFirst().getList("problems", String.class).contains("hot shard")) {
+                unwarned.add(outcome);
+            }
+        }
+        System.out.println(
+                misses.size() + " misses in " + applications + " applications\n" + String.join("\n", misses));
+        assertThat(unwarned).as("hot shards without a warning").isEmpty();
+        return misses;
+    }
+
+    private static String describe(Document candidate) {
+        return candidate.get("key", Document.class).toJson() + candidate.get("problems") + " predicted "
+                + candidate.get("busiestShardLoad");
+    }
+
+    private static Document trueBest(GeneratedApplication application, List<Document> candidates) {
+        return candidates.stream()
+                .map(candidate -> Map.entry(
+                        candidate, HistoryReplay.of(application, candidate).load()))
+                .min(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @Timeout(600)
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    void aRealClusterConfirmsTheRecommendation(int number) throws IOException {
+        GeneratedApplication application = new GeneratedApplication(FIRST_SEED + number);
+        List<Document> candidates = application.rank(directory);
+        Document best = trueBest(application, candidates);
+        double chosen = measure(application, candidates.getFirst());
+        double least = best.equals(candidates.getFirst()) ? chosen : measure(application, best);
+        double replayed = HistoryReplay.of(application, candidates.getFirst()).load();
+        System.out.printf(
+                Locale.ROOT,
+                "%s: measured %.2f, replayed %.2f, best key measured %.2f%n",
+                application,
+                chosen,
+                replayed,
+                least);
+        assertThat(chosen).isLessThanOrEqualTo(1.2 * least).isBetween(0.75 * replayed, 1.25 * replayed);
+    }
+
+    /** Runs the history, and returns the busiest shard's requests per operation, as the shards count them. */
+    private static double measure(GeneratedApplication application, Document candidate) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(application.shards));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoDatabase admin = client.getDatabase("admin");
+            MongoDatabase database = client.getDatabase("app");
+            MongoCollection<BsonDocument> items = database.getCollection("items", BsonDocument.class);
+            Document key = candidate.get("key", Document.class);
+            admin.runCommand(new Document("balancerStop", 1));
+            database.getCollection("parents", BsonDocument.class).insertMany(application.parents());
+            items.insertMany(application.initial);
+            List.of("tenant", "user", "number", "parent").forEach(field -> items.createIndex(new Document(field, 1)));
+            items.createIndex(key);
+            admin.runCommand(new Document("shardCollection", "app.items").append("key", key));
+            admin.runCommand(new Document("reshardCollection", "app.items")
+                    .append("key", key)
+                    .append("numInitialChunks", application.shards)
+                    .append("forceRedistribution", true));
+            int next = 0;
+            for (Document zone : candidate.getList("zones", Document.class)) {
+                admin.runCommand(new Document("moveRange", "app.items")
+                        .append("min", zone.get("min"))
+                        .append("max", zone.get("max"))
+                        .append("toShard", "shard" + (next++ % application.shards)));
+            }
+            Map<String, Long> before = requests(items);
+            for (GeneratedApplication.Step step : application.steps) {
+                if (step.command().get("updates") instanceof BsonArray updates) {
+                    BsonDocument update = updates.getFirst().asDocument();
+                    items.updateOne(update.getDocument("q"), update.getDocument("u"));
+                } else {
+                    assertThat(database.runCommand(step.command())).doesNotContainKey("writeErrors");
+                }
+            }
+            return requests(items).entrySet().stream()
+                            .mapToDouble(shard -> shard.getValue() - before.get(shard.getKey()))
+                            .max()
+                            .orElseThrow()
+                    / application.steps.size();
+        }
+    }
+
+    private static Map<String, Long> requests(MongoCollection<BsonDocument> collection) {
+        Map<String, Long> counts = new HashMap<>();
+        collection
+                .aggregate(List.of(Document.parse("{$collStats: {latencyStats: {}}}")))
+                .forEach(shard -> counts.put(
+                        shard.getString("shard").getValue(),
+                        Stream.of("reads", "writes")
+                                .mapToLong(kind -> shard.getDocument("latencyStats")
+                                        .getDocument(kind)
+                                        .getNumber("ops")
+                                        .longValue())
+                                .sum()));
+        return counts;
+    }
+}
