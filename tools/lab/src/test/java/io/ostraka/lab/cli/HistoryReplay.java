@@ -21,7 +21,7 @@ import org.bson.Document;
  */
 record HistoryReplay(double load, double insertShare) {
     static HistoryReplay of(GeneratedApplication application, Document candidate) {
-        BsonDocument json = candidate.toBsonDocument();
+        BsonDocument json = new Document("key", candidate.get("key")).append("zones", candidate.get("zones")).toBsonDocument();
         ShardKey key = ShardKey.parse(json.getDocument("key")).withHashVersion(HashVersion.V2);
         List<byte[]> sorted = application.initial.stream()
                 .map(document -> key.keyOf(RawDocument.of(document)))
