@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadPreference;
+import com.mongodb.TagSet;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -70,17 +71,18 @@ class MovedCollectionTest {
     @Tag("long")
     void secondariesDetectPlacementChangesAfterAnEarlierCheck(@TempDir Path directory) {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
-            cluster.shard("a", 2);
+            cluster.shard("a", 3);
             cluster.shard("b", 1);
             try (MongoClient client = cluster.client();
-                    MongoClient other = MongoClients.create(
-                            "mongodb://" + cluster.startRouter() + "/?readPreference=secondaryPreferred");
+                    MongoClient other = MongoClients.create("mongodb://" + cluster.startRouter()
+                            + "/?readPreference=secondaryPreferred&readPreferenceTags=position:last");
                     MongoClient primary =
                             ClusterByHand.direct(cluster.members("a").getFirst());
                     MongoClient secondary =
                             ClusterByHand.direct(cluster.members("a").getLast());
                     ClientSession session = other.startSession()) {
                 Admin admin = new Admin(client);
+                tagLastMember(primary);
                 for (String name : List.of("renamed", "moved", "lagging")) {
                     admin.run(new Document("enableSharding", name).append("primaryShard", "a"));
                     MongoCollection<Document> collection =
@@ -100,13 +102,14 @@ class MovedCollectionTest {
                 other.getDatabase("renamed").getCollection("later").insertOne(session, FIRST);
                 assertThat(target.find(session)).containsExactly(FIRST);
 
-                removeLastVote(primary);
                 MongoDatabase lagging = other.getDatabase("lagging");
                 new Admin(secondary).run("{fsync: 1, lock: true}");
                 admin.run("{moveCollection: 'lagging.c', toShard: 'b'}");
                 lagging.getCollection("later").insertOne(session, FIRST);
-                CompletableFuture<Long> count = CompletableFuture.supplyAsync(
-                        () -> lagging.getCollection("c").countDocuments(session));
+                CompletableFuture<Long> count = CompletableFuture.supplyAsync(() -> lagging.getCollection("c")
+                        .withReadPreference(
+                                ReadPreference.secondary(new TagSet(new com.mongodb.Tag("position", "last"))))
+                        .countDocuments(session));
                 Awaiting.await(() -> !new Admin(secondary)
                         .run("{currentOp: 1, 'command.aggregate': 'c'}")
                         .getList("inprog", Document.class)
@@ -245,10 +248,10 @@ class MovedCollectionTest {
                 .toList();
     }
 
-    private static void removeLastVote(MongoClient primary) {
+    private static void tagLastMember(MongoClient primary) {
         Admin admin = new Admin(primary);
         Document config = admin.run("{replSetGetConfig: 1}").get("config", Document.class);
-        config.getList("members", Document.class).getLast().append("votes", 0).append("priority", 0);
+        config.getList("members", Document.class).getLast().append("tags", new Document("position", "last"));
         config.put("version", config.get("version", Number.class).intValue() + 1);
         admin.run(new Document("replSetReconfig", config));
     }
