@@ -159,6 +159,25 @@ class GlobalIndexTest {
         assertThat(users.countDocuments(Filters.eq("email", 2))).isOne();
     }
 
+    @Test
+    void aRetryDoesNotWriteTheNextHolderOfAUniqueValue() {
+        create(EMAIL);
+        users.insertOne(user(1, 1, 1));
+        Document delete = Document.parse("{delete: 'users', deletes: [{q: {email: 1}, limit: 1}]}")
+                .append("txnNumber", 1L);
+        try (MongoClient own = MongoClients.create(shared.cluster().connectionString());
+                ClientSession session = own.startSession()) {
+            MongoDatabase retrying = own.getDatabase(database.getName());
+            assertThat(retrying.runCommand(session, delete)).containsEntry("n", 1);
+            for (int k : List.of(11, 21)) {
+                users.insertOne(user(2, k, 1));
+                assertThat(retrying.runCommand(session, delete)).containsEntry("n", 1);
+                assertThat(users.deleteOne(Filters.eq("k", k)).getDeletedCount())
+                        .isOne();
+            }
+        }
+    }
+
     private long findsByKey() {
         return users.aggregate(List.of(
                         Document.parse("{$indexStats: {}}"),
