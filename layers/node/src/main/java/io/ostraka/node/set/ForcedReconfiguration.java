@@ -38,6 +38,9 @@ final class ForcedReconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedReconfiguration.class);
     private static final long ELECTION_WAIT_MILLIS = 30_000;
 
+    /** Under a longer election timeout, which can be hours, the command starts the election itself. */
+    private static final long MAX_AWAITED_TIMEOUT_MILLIS = 10_000;
+
     /** Makes drivers and config servers prefer the new term and version to any that the lost members have reached. */
     private static final int STEP = 10_000;
 
@@ -160,7 +163,7 @@ final class ForcedReconfiguration {
     }
 
     private MemberProbe awaitPrimary() {
-        Deadline deadline = Deadline.in(set.parts().clock(), ELECTION_WAIT_MILLIS + raft.electionTimeoutMillis());
+        Deadline deadline = Deadline.in(set.parts().clock(), ELECTION_WAIT_MILLIS + MAX_AWAITED_TIMEOUT_MILLIS);
         while (!deadline.hasPassed()) {
             for (MemberProbe member : running.values()) {
                 if (MemberProbe.of(set, member.host(), operation)
@@ -169,10 +172,32 @@ final class ForcedReconfiguration {
                     return member;
                 }
             }
+            if (raft.electionTimeoutMillis() > MAX_AWAITED_TIMEOUT_MILLIS) {
+                for (MemberProbe member : running.values()) {
+                    if (stepUp(member)) {
+                        return member;
+                    }
+                }
+            }
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
         throw ErrorCode.NOT_WRITABLE_PRIMARY.because(
                 "Cannot force the configuration: a majority is running, but has elected no primary. Start or unfreeze an electable member.");
+    }
+
+    private boolean stepUp(MemberProbe member) {
+        try {
+            var _ = set.calls()
+                    .ask(
+                            member.host(),
+                            new BsonDocument("replSetStepUp", BsonBoolean.TRUE),
+                            ReplicaSet.bounded(operation, ELECTION_WAIT_MILLIS));
+            return true;
+        } catch (CommandException e) {
+            operation.checkAlive();
+            LOG.debug("{} did not step up", member.host(), e);
+            return false;
+        }
     }
 
     private BsonDocument forward(MemberProbe member) {

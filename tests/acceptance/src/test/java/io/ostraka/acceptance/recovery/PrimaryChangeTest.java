@@ -209,6 +209,24 @@ class PrimaryChangeTest {
 
     @Test
     @Tag("long")
+    void aForcedReconfigurationDoesNotWaitForTheElectionTimeout() {
+        List<Node> nodes = startWithLongTimeout();
+        Node successor = nodes.get(1);
+        setSecondPriority(nodes.getFirst(), 1);
+        data(nodes.getFirst().client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        successor.admin().run("{replSetFreeze: 600}"); // Prevents a handover at shutdown.
+        nodes.getFirst().close();
+        successor.admin().run("{replSetFreeze: 0}");
+
+        Document remove = reconfiguration(
+                successor, config -> config.getList("members", Document.class).removeFirst());
+        nodes.getLast().admin().run(remove.append("force", true).append("maxTimeMS", 40_000));
+        data(successor.client()).insertOne(new Document());
+        assertThat(data(successor.client()).countDocuments()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
     void aSilentMemberDoesNotPreventTheHandoverAtShutdown() throws IOException {
         List<Node> nodes = startWithLongTimeout();
         Node primary = nodes.getFirst();
