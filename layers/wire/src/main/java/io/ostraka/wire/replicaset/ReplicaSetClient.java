@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -87,7 +88,7 @@ public final class ReplicaSetClient {
 
     /** Probes the members and describes them for {@code connPoolStats}. */
     public BsonArray describeMembers(Operation operation) {
-        return new TopologyProbe(client, hosts, operation.deadline().clock())
+        return new TopologyProbe(client, hosts, Set.of(), operation.deadline().clock())
                 .await(operation)
                 .describe(hosts);
     }
@@ -214,7 +215,7 @@ public final class ReplicaSetClient {
 
     private synchronized TopologyProbe startProbe(Clock clock) {
         if (probe == null || probe.result().isDone()) {
-            probe = new TopologyProbe(client, hosts, clock);
+            probe = new TopologyProbe(client, hosts, probe == null ? Set.of() : probe.silent(), clock);
             var _ = probe.result().thenAccept(found -> topology = found);
         }
         return probe;

@@ -7,6 +7,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -23,7 +25,10 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     static final ReplicaSetTopology UNKNOWN = new ReplicaSetTopology(List.of(), 0);
 
     private static final long MAX_AGE_NANOS = 2_000_000_000L;
-    private static final long PROBE_TIMEOUT_MILLIS = 2_000;
+    static final long PROBE_TIMEOUT_MILLIS = 2_000;
+
+    /** Members within this much of the shortest round trip are equally near. */
+    private static final long LATENCY_WINDOW_MILLIS = 15;
 
     record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
 
@@ -122,27 +127,43 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
         return chosen;
     }
 
-    private static boolean isFresh(MemberState member, Optional<MemberState> primary, ReadPreference read) {
+    /** Without a primary, staleness is measured against the most recent secondary. */
+    private boolean isFresh(MemberState member, Optional<MemberState> primary, ReadPreference read) {
         return read.maxStalenessSeconds() < 0
-                || primary.isEmpty()
-                || primary.get().lastWriteMillis() - member.lastWriteMillis() <= read.maxStalenessSeconds() * 1_000;
+                || primary.orElseGet(() -> Collections.max(
+                                                members, Comparator.comparingLong(MemberState::lastWriteMillis)))
+                                        .lastWriteMillis()
+                                - member.lastWriteMillis()
+                        <= read.maxStalenessSeconds() * 1_000;
     }
 
     /** Returns the members of the first tag set that matches any, rotated to spread the load. */
     private static List<String> tagged(List<MemberState> members, ReadPreference read, int turn) {
         List<BsonDocument> sets = read.tags().isEmpty() ? List.of(new BsonDocument()) : read.tags();
         for (BsonDocument set : sets) {
-            List<String> hosts = members.stream()
+            List<MemberState> matching = members.stream()
                     .filter(member -> member.tags().entrySet().containsAll(set.entrySet()))
-                    .map(MemberState::host)
                     .toList();
-            if (!hosts.isEmpty()) {
-                List<String> turned = new ArrayList<>(hosts);
-                java.util.Collections.rotate(turned, turn);
-                return turned;
+            if (!matching.isEmpty()) {
+                return rotated(matching, read, turn);
             }
         }
         return List.of();
+    }
+
+    /** For {@code nearest}, only the near members take turns, and the others follow as fallbacks. */
+    private static List<String> rotated(List<MemberState> members, ReadPreference read, int turn) {
+        List<MemberState> order = new ArrayList<>(members);
+        int preferred = order.size();
+        if (read.mode() == ReadPreference.Mode.NEAREST) {
+            order.sort(Comparator.comparingLong(MemberState::pingMillis));
+            long limit = order.getFirst().pingMillis() + LATENCY_WINDOW_MILLIS;
+            preferred = (int) order.stream()
+                    .filter(member -> member.pingMillis() <= limit)
+                    .count();
+        }
+        Collections.rotate(order.subList(0, preferred), turn);
+        return order.stream().map(MemberState::host).toList();
     }
 
     /** Whether a hedged read may use the second candidate without overriding the mode's preference. */

@@ -6,7 +6,10 @@ import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetTopology.MemberState;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Probes all members in parallel, independently of the deadlines of the operations that wait for it. Thread-safe. */
@@ -15,16 +18,36 @@ final class TopologyProbe {
     private final Clock clock;
     private final List<CompletableFuture<Optional<MemberState>>> members;
     private final CompletableFuture<ReplicaSetTopology> result;
+    private final CompletableFuture<Void> expectedReplies;
+    private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
-    TopologyProbe(ClusterClient client, List<String> hosts, Clock clock) {
+    /** Starts the probe. Operations do not wait for the {@code knownSilent} members, but use them once they reply. */
+    TopologyProbe(ClusterClient client, List<String> hosts, Set<String> knownSilent, Clock clock) {
         this.clock = clock;
         members = hosts.stream()
                 .map(host -> CompletableFuture.supplyAsync(
-                        () -> ReplicaSetTopology.probe(client, host, clock),
-                        Thread.ofVirtual().name("probe-" + host)::start))
+                        () -> probe(client, host), Thread.ofVirtual().name("probe-" + host)::start))
                 .toList();
         result = CompletableFuture.allOf(members.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> replied());
+        expectedReplies = CompletableFuture.allOf(IntStream.range(0, hosts.size())
+                .filter(i -> !knownSilent.contains(hosts.get(i)))
+                .mapToObj(members::get)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Optional<MemberState> probe(ClusterClient client, String host) {
+        long sent = clock.nanos();
+        Optional<MemberState> state = ReplicaSetTopology.probe(client, host, clock);
+        if (state.isEmpty() && (clock.nanos() - sent) / 1_000_000 > ReplicaSetTopology.PROBE_TIMEOUT_MILLIS / 2) {
+            silent.add(host);
+        }
+        return state;
+    }
+
+    /** Returns the members whose probe failed only after a long wait. */
+    Set<String> silent() {
+        return Set.copyOf(silent);
     }
 
     CompletableFuture<ReplicaSetTopology> result() {
@@ -33,7 +56,7 @@ final class TopologyProbe {
 
     /** Returns the members that reply within half of the operation's remaining time, so that a silent one cannot use it up. */
     ReplicaSetTopology await(Operation operation) {
-        var _ = operation.waitFor(result, operation.deadline().nanosLeft() / 2);
+        var _ = operation.waitFor(expectedReplies, operation.deadline().nanosLeft() / 2);
         return replied();
     }
 
