@@ -32,6 +32,7 @@
     <module>server</module>
     <module>tools/lab</module>
     <module>tools/backup</module>
+    <module>tools/sync</module>
     <module>tools/junit</module>
     <module>packaging</module>
     <module>tests/workload</module>
@@ -94,6 +95,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sync</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId><version>${bson.version}</version></dependency>

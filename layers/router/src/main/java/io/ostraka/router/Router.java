@@ -159,7 +159,8 @@ public final class Router implements AutoCloseable {
         CommonCommands.Parts common = common(parts, operations, ends);
         List<Command<?>> commands = new ArrayList<>(CommonCommands.of(common));
         ping = new RouterPing(services.config(), services.shards(), parts.process(), parts.clock());
-        RulesOfCluster settings = new RulesOfCluster(services, new OtherRouters(services, client), ping.registered());
+        RulesOfCluster settings =
+                new RulesOfCluster(services, new OtherRouters(services, client), ping.registered(), operations);
         analyzer = new AnalyzerOnCluster(services, settings)
                 .sampler(parts.process().host());
         commands.addAll(DataCommands.of(

@@ -193,7 +193,12 @@ public final class RoleBasedAccess implements AccessControl {
             return authorizer.authorize(
                     command,
                     fields,
-                    new Caller(login.user(), account.get(), command.name(), fields.database(), new RequestPermit()));
+                    new Caller(
+                            login.user(),
+                            account.get(),
+                            command.name(),
+                            fields.database(),
+                            new RequestPermit(account.get().privileges())));
 
         } catch (BsonInvalidOperationException wrong) {
             throw ErrorCode.TYPE_MISMATCH.because(

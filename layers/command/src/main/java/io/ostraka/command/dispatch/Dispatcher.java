@@ -57,9 +57,6 @@ public final class Dispatcher {
     /** Commit and abort take a write concern; statements in a transaction do not. */
     private static final Set<String> ENDS = Set.of("abortTransaction", "commitTransaction");
 
-    /** Commands on {@code admin} that write to user databases. */
-    private static final Set<String> OF_USERS = Set.of("bulkWrite", "renameCollection");
-
     /** State change errors, which make drivers refresh their topology. */
     private static final Set<ErrorCode> OF_STATE = Set.of(
             ErrorCode.PRIMARY_STEPPED_DOWN,
@@ -264,12 +261,7 @@ public final class Dispatcher {
         String namespace = namespace(command, body, database);
         checkAllowed(command, database, client);
         if (!client.ofCluster()) {
-            if (OF_USERS.contains(command.name())) {
-                rules.checkWrite("");
-            } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
-                    && !command.needs().isClusterWide()) {
-                rules.checkWrite(database);
-            }
+
             Concerns.check(command, generic.options());
         }
         if (generic.options().transaction() != Operation.InTransaction.NO && !command.inTransactions()) {
@@ -389,6 +381,7 @@ public final class Dispatcher {
         Optional<CommandException> error = Optional.empty();
         try (Admission.Seat _ = admission.enter(command.needs().kind(), operation)) {
             operation.checkAlive();
+            WriteBlock.check(rules, command, operation);
             RawDocument answer = operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
             reply = Optional.of(answer);
             if (!operation.client().ofCluster()) {

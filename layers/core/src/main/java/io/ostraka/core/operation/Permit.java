@@ -20,6 +20,11 @@ public interface Permit {
         public void extendTo(Namespace namespace) {}
 
         @Override
+        public boolean mayBypassWriteBlock() {
+            return true;
+        }
+
+        @Override
         public boolean hidesRows() {
             return false;
         }
@@ -35,6 +40,9 @@ public interface Permit {
 
     /** Adds a namespace that the server reads on the user's behalf, such as the source of a permitted view. */
     void extendTo(Namespace namespace);
+
+    /** Whether the user has the {@code bypassWriteBlockingMode} action. */
+    boolean mayBypassWriteBlock();
 
     /** Whether {@link #visible} can remove rows or fields. */
     boolean hidesRows();

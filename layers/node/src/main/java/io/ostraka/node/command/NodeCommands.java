@@ -291,9 +291,14 @@ public final class NodeCommands {
         stages.put(
                 "$querySettings",
                 (_, _, options, _) -> parts.member().rules().all().queries().rows(options));
-        stages.put(
-                "$currentOp",
-                (_, _, options, _) -> parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
+        stages.put("$currentOp", (_, _, options, _) -> {
+            List<RawDocument> rows = new ArrayList<>();
+            if (CurrentOperations.flag(options, "idleSessions")) {
+                rows.addAll(parts.member().transactions().sessions(parts.member()::view));
+            }
+            rows.addAll(parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
+            return rows;
+        });
         return stages;
     }
 

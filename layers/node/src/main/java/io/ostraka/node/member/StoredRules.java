@@ -45,7 +45,7 @@ public final class StoredRules implements QueryRules {
         return now() - last.atNanos < FRESH_NANOS ? last.rules : read();
     }
 
-    private ClusterRules read() {
+    private synchronized ClusterRules read() {
         try (View view = member.view()) {
             ClusterRules stored = view.find(SETTINGS)
                     .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(new BsonString(ClusterRules.ID))))
@@ -73,7 +73,10 @@ public final class StoredRules implements QueryRules {
             evaluation.put(SETTINGS, after.toStored());
             return after;
         });
-        known = new Known(changed, now());
+        // A concurrent read of an older snapshot must not replace the change.
+        synchronized (this) {
+            known = new Known(changed, now());
+        }
         return changed;
     }
 

@@ -3,6 +3,7 @@ package io.ostraka.node.transaction;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -17,8 +18,11 @@ import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -351,6 +355,29 @@ public final class Transactions {
                 .map(Transaction::snapshotTime)
                 .min(Long::compareUnsigned)
                 .orElse(-1L);
+    }
+
+    /** Describes the open and prepared transactions for {@code $currentOp} with {@code idleSessions}. */
+    public List<RawDocument> sessions(Supplier<View> views) {
+        Set<TransactionId> ids = new LinkedHashSet<>();
+        open.values().forEach(transaction -> ids.add(transaction.id()));
+        try (View now = views.get()) {
+            now.prepared().forEach(prepared -> ids.add(prepared.id()));
+        }
+        return ids.stream()
+                .map(id -> new RawBuilder()
+                        .put("type", "idleSession")
+                        .put("desc", "inactive transaction")
+                        .put("active", false)
+                        .put("lsid", id.lsid())
+                        .openDocument("transaction")
+                        .openDocument("parameters")
+                        .put("txnNumber", id.number())
+                        .put("autocommit", false)
+                        .close()
+                        .close()
+                        .build())
+                .toList();
     }
 
     public int openCount() {

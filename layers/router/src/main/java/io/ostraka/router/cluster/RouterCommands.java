@@ -90,7 +90,7 @@ final class RouterCommands {
                 AdminSpecs.SET_QUERY_SETTINGS.handle(this::changeSettings),
                 AdminSpecs.SET_CLUSTER_PARAMETER.handle(this::changeSettings),
                 AdminSpecs.GET_CLUSTER_PARAMETER.handle(
-                        (fields, operation) -> settings.read(operation).shown(fields.own())),
+                        (fields, operation) -> settings.confirm(operation).shown(fields.own())),
                 AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
                 AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeSettings),
                 ShardingSpecs.GET_SHARD_VERSION.handle(this::version),

@@ -2,6 +2,7 @@ package io.ostraka.router.gather;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -9,6 +10,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ public final class RulesOfCluster implements QueryRules {
 
     private final ClusterServices services;
     private final OtherRouters others;
+    private final Operations operations;
     private final CompletableFuture<Void> registered;
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicLong questions = new AtomicLong();
@@ -44,7 +47,9 @@ public final class RulesOfCluster implements QueryRules {
     /**
      * @param registered done when the config servers know of this router: what it has asked before, a change would not be told to it
      */
-    public RulesOfCluster(ClusterServices services, OtherRouters others, CompletableFuture<Void> registered) {
+    public RulesOfCluster(
+            ClusterServices services, OtherRouters others, CompletableFuture<Void> registered, Operations operations) {
+        this.operations = operations;
         this.services = services;
         this.others = others;
         this.registered = registered;
@@ -75,6 +80,15 @@ public final class RulesOfCluster implements QueryRules {
                 ? ClusterRules.NONE
                 : ClusterRules.of(found.getFirst().asDocument());
         know(new Known(rules, services.clock().nanos(), number));
+        return rules;
+    }
+
+    /** Reads the rules. Before it confirms a write block to a router, it waits for the writes admitted earlier. */
+    public ClusterRules confirm(Operation operation) {
+        ClusterRules rules = read(operation);
+        if (operation.client().ofCluster() && rules.parameters().writesBlocked()) {
+            WriteBlock.awaitAdmitted(operations, operation);
+        }
         return rules;
     }
 

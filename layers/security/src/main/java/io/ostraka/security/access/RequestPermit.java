@@ -23,6 +23,17 @@ public final class RequestPermit implements Permit {
     private final Set<Resource> reachable = new HashSet<>(2);
     private volatile Optional<UnaryOperator<Stream<RawDocument>>> restriction = Optional.empty();
 
+    private final Privileges held;
+
+    public RequestPermit(Privileges held) {
+        this.held = held;
+    }
+
+    @Override
+    public boolean mayBypassWriteBlock() {
+        return held.allows("bypassWriteBlockingMode", Resource.CLUSTER);
+    }
+
     synchronized void add(String action, Resource resource) {
         required.add(new Privileges.Grant(action, resource));
         reachable.add(resource);

@@ -32,11 +32,12 @@ class StructureTest {
         "router",
         "server",
         "backup",
+        "sync",
         "lab"
     };
 
     private static final String CHECKED =
-            "core query wire command security storage replication node sharding router lab-core console server lab backup junit";
+            "core query wire command security storage replication node sharding router lab-core console server lab backup sync junit";
 
     @TestFactory
     Stream<DynamicTest> rules() {
@@ -58,6 +59,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.sync.cli..",
                                 "io.ostraka.console..",
                                 "io.ostraka.security..",
                                 "io.ostraka.server.embedded..",
@@ -73,8 +75,18 @@ class StructureTest {
                         only("org.xerial.snappy..", "io.ostraka.wire.."),
                         only("com.github.luben..", "io.ostraka.wire.."),
                         only("ch.qos.logback..", "io.ostraka.server.log.."),
-                        only("picocli..", "io.ostraka.backup.cli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
-                        only("com.mongodb..", "io.ostraka.backup..", "io.ostraka.junit..", "io.ostraka.lab.."),
+                        only(
+                                "picocli..",
+                                "io.ostraka.backup.cli..",
+                                "io.ostraka.sync.cli..",
+                                "io.ostraka.server.cli..",
+                                "io.ostraka.lab.cli.."),
+                        only(
+                                "com.mongodb..",
+                                "io.ostraka.backup..",
+                                "io.ostraka.sync..",
+                                "io.ostraka.junit..",
+                                "io.ostraka.lab.."),
                         only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
                         only("org.snakeyaml..", "io.ostraka.server.options.."),
                         only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))

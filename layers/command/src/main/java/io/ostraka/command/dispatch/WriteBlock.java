@@ -1,0 +1,66 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Applies {@code setUserWriteBlockMode} to client requests. */
+@NullMarked
+public final class WriteBlock {
+    /** The application name that requests a bypass. The privilege alone is not enough, because {@code root} has it. */
+    public static final String BYPASSING_APPLICATION = "ostraka sync";
+
+    /** Commands on {@code admin} that write to user databases. */
+    private static final Set<String> CROSS_DATABASE = Set.of("bulkWrite", "renameCollection");
+
+    private static final Set<String> DOCUMENT_WRITES =
+            Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final int MAX_POLLS = 1_000;
+
+    private WriteBlock() {}
+
+    /** Throws UserWritesBlocked. The operation must be registered, so that a write is either rejected or listed. */
+    static void check(QueryRules rules, Command<?> command, Operation operation) {
+        if (operation.client().ofCluster()) {
+            return;
+        }
+        try {
+            if (CROSS_DATABASE.contains(command.name())) {
+                rules.checkWrite("");
+            } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
+                    && !command.needs().isClusterWide()) {
+                rules.checkWrite(operation.database());
+            }
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.USER_WRITES_BLOCKED || !bypasses(operation.client())) {
+                throw e;
+            }
+        }
+    }
+
+    /** Waits up to ten seconds for the writes that this process has already admitted. */
+    public static void awaitAdmitted(Operations operations, Operation waiting) {
+        Set<Operation> admitted = operations.all().stream()
+                .filter(each -> DOCUMENT_WRITES.contains(each.command()) && !bypasses(each.client()))
+                .collect(Collectors.toSet());
+        for (int i = 0; i < MAX_POLLS && operations.all().stream().anyMatch(admitted::contains); i++) {
+            waiting.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static boolean bypasses(Client client) {
+        return client.metadata().isPresent()
+                && client.metadata().get().get("application") instanceof BsonDocument application
+                && new BsonString(BYPASSING_APPLICATION).equals(application.get("name"))
+                && client.permit().mayBypassWriteBlock();
+    }
+}

@@ -1,0 +1,135 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoNamespace;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the definitions of a deployment's user collections. */
+@NullMarked
+public final class Catalog {
+    public static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
+
+    /** Server-owned collections, and the temporary ones that a DDL operation renames when it ends. */
+    private static final Pattern INTERNAL = Pattern.compile(
+            "system\\.(?!js$).*|tmp\\.agg_out\\.[-0-9a-f]{36}|tmp\\w{5}\\.(convertToCapped\\..*|renameCollection)");
+
+    private Catalog() {}
+
+    static boolean isUserNamespace(String namespace) {
+        int dot = namespace.indexOf('.');
+        return !SYSTEM_DATABASES.contains(namespace.substring(0, dot))
+                && !INTERNAL.matcher(namespace.substring(dot + 1)).matches();
+    }
+
+    /** Returns the definitions by namespace. */
+    public static Map<String, Definition> read(Endpoint side, Predicate<String> selected) {
+        Map<String, Definition> all = new TreeMap<>();
+        for (String database : side.client().listDatabaseNames()) {
+            if (!SYSTEM_DATABASES.contains(database)) {
+                list(side, database, doc(), selected).forEach(each -> all.put(each.namespace(), each));
+            }
+        }
+        return all;
+    }
+
+    public static Optional<Definition> find(Endpoint side, String namespace) {
+        MongoNamespace name = new MongoNamespace(namespace);
+        return list(side, name.getDatabaseName(), doc("name", name.getCollectionName()), _ -> true).stream()
+                .findFirst();
+    }
+
+    private static List<Definition> list(
+            Endpoint side, String database, BsonDocument filter, Predicate<String> selected) {
+        List<Definition> found = new ArrayList<>();
+        for (BsonDocument entry : side.client()
+                .getDatabase(database)
+                .listCollections(BsonDocument.class)
+                .filter(filter)
+                .into(new ArrayList<>())) {
+            String namespace = database + "." + text(entry, "name");
+            if (isUserNamespace(namespace) && selected.test(namespace)) {
+                BsonDocument options = entry.getDocument("options", doc());
+                found.add(
+                        options.containsKey("viewOn")
+                                ? new Definition(namespace, options, List.of(), Placement.UNSHARDED)
+                                : new Definition(
+                                        namespace,
+                                        options,
+                                        indexes(side, namespace),
+                                        placement(side, namespace, options)));
+            }
+        }
+        return found;
+    }
+
+    private static List<BsonDocument> indexes(Endpoint side, String namespace) {
+        return side.collection(namespace).listIndexes(BsonDocument.class).into(new ArrayList<>()).stream()
+                .filter(index -> !flag(index, "clustered")
+                        && (!text(index, "name").equals("_id_") || index.containsKey("global")))
+                .map(index -> Bsons.without(index, List.of("v", "ns", "background")))
+                .toList();
+    }
+
+    private static Placement placement(Endpoint side, String namespace, BsonDocument options) {
+        if (!side.isSharded()) {
+            return Placement.UNSHARDED;
+        }
+        boolean buckets = options.containsKey("timeseries") && !side.isOstraka();
+        String stored = buckets ? namespace.replaceFirst("\\.", ".system.buckets.") : namespace;
+        List<BsonDocument> entries = side.list("config.collections", doc("_id", stored));
+        if (entries.isEmpty() || flag(entries.getFirst(), "unsplittable")) {
+            return Placement.UNSHARDED;
+        }
+        BsonDocument entry = entries.getFirst();
+        Function<BsonDocument, BsonDocument> named =
+                key -> buckets ? measurementFields(key, options.getDocument("timeseries")) : key;
+        List<BsonDocument> zones = side.list("config.tags", doc("ns", stored)).stream()
+                .map(tag -> doc(
+                        "zone",
+                        text(tag, "tag"),
+                        "min",
+                        named.apply(tag.getDocument("min")),
+                        "max",
+                        named.apply(tag.getDocument("max"))))
+                .sorted(Comparator.comparing(BsonDocument::toJson))
+                .toList();
+        return new Placement(doc(
+                "key",
+                named.apply(entry.getDocument("key")),
+                "unique",
+                flag(entry, "unique"),
+                "zones",
+                zones,
+                "extensions",
+                Stream.of("colocation", "keyDefaults")
+                        .filter(entry::containsKey)
+                        .toList()));
+    }
+
+    private static BsonDocument measurementFields(BsonDocument key, BsonDocument timeSeries) {
+        BsonDocument renamed = doc();
+        key.forEach((name, value) -> renamed.put(
+                name.startsWith("meta")
+                        ? text(timeSeries, "metaField") + name.substring("meta".length())
+                        : text(timeSeries, "timeField"),
+                value));
+        return renamed;
+    }
+}

@@ -1,0 +1,63 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+
+import com.mongodb.MongoNamespace;
+import io.ostraka.sync.client.Bsons;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** A collection or view. {@code indexes} omits the ordinary {@code _id} index. */
+@NullMarked
+public record Definition(String namespace, BsonDocument options, List<BsonDocument> indexes, Placement placement) {
+    private static final long UNLIMITED_CAPPED_BYTES = 1L << 49;
+
+    public boolean isView() {
+        return options.containsKey("viewOn");
+    }
+
+    public boolean isCapped() {
+        return flag(options, "capped");
+    }
+
+    public boolean isTimeSeries() {
+        return options.containsKey("timeseries");
+    }
+
+    /** Whether MongoDB reports no changes of its documents. */
+    public boolean isCopiedAtCutover() {
+        return isTimeSeries()
+                || new MongoNamespace(namespace).getCollectionName().equals("system.js");
+    }
+
+    public boolean isFollowed() {
+        return !isView() && !isCopiedAtCutover();
+    }
+
+    public boolean expires() {
+        return options.containsKey(Indexes.TTL) || indexes.stream().anyMatch(index -> index.containsKey(Indexes.TTL));
+    }
+
+    /** Returns the definition for the following side, which must not delete documents by itself. */
+    public Definition suspended() {
+        BsonDocument lifted = withoutExpiry(options);
+        if (isCapped()) {
+            lifted = Bsons.merge(Bsons.without(lifted, List.of("max")), doc("size", UNLIMITED_CAPPED_BYTES));
+        }
+        return new Definition(
+                namespace,
+                lifted,
+                indexes.stream().map(Definition::withoutExpiry).toList(),
+                placement);
+    }
+
+    private static BsonDocument withoutExpiry(BsonDocument fields) {
+        // MongoDB rejects an expiry of a collection that reaches back before 1970, so that one is turned off.
+        if (!fields.containsKey("key")) {
+            return Bsons.without(fields, List.of(Indexes.TTL));
+        }
+        return fields.containsKey(Indexes.TTL) ? Bsons.merge(fields, doc(Indexes.TTL, Integer.MAX_VALUE)) : fields;
+    }
+}

@@ -1,0 +1,65 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.text;
+
+import io.ostraka.sync.client.Bsons;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Compares index definitions across products. */
+@NullMarked
+final class Indexes {
+    static final String TTL = "expireAfterSeconds";
+
+    private static final List<String> FLAGS = List.of("unique", "sparse");
+    private static final List<String> OPTIONS = List.of(
+            "name",
+            "partialFilterExpression",
+            "collation",
+            "weights",
+            "default_language",
+            "language_override",
+            "wildcardProjection",
+            "bits",
+            "min",
+            "max");
+
+    private Indexes() {}
+
+    static boolean sameKey(BsonDocument one, BsonDocument other) {
+        return Bsons.equivalent(one, other) && List.copyOf(one.keySet()).equals(List.copyOf(other.keySet()));
+    }
+
+    /** Whether the indexes differ at most in what {@code collMod} can change. */
+    static boolean compatible(BsonDocument wanted, BsonDocument actual) {
+        return sameKey(wanted.getDocument("key"), actual.getDocument("key"))
+                && (wanted.containsKey(TTL) || !actual.containsKey(TTL))
+                && FLAGS.stream().allMatch(name -> flag(wanted, name) == flag(actual, name))
+                && OPTIONS.stream().allMatch(name -> Bsons.equivalent(wanted.get(name), actual.get(name)));
+    }
+
+    /** Returns the {@code collMod} fields that make a compatible index equal. */
+    static BsonDocument changes(BsonDocument wanted, BsonDocument actual) {
+        BsonDocument changes = doc();
+        if (flag(wanted, "hidden") != flag(actual, "hidden")) {
+            changes.putAll(doc("hidden", flag(wanted, "hidden")));
+        }
+        if (!Bsons.equivalent(wanted.get(TTL), actual.get(TTL))) {
+            changes.putAll(doc(TTL, Bsons.number(wanted, TTL)));
+        }
+        return changes;
+    }
+
+    static String defaultName(BsonDocument key) {
+        return key.entrySet().stream()
+                .map(field -> field.getKey() + "_"
+                        + (field.getValue().isNumber()
+                                ? Long.toString(Bsons.number(key, field.getKey()))
+                                : text(key, field.getKey())))
+                .collect(Collectors.joining("_"));
+    }
+}

@@ -1,0 +1,53 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.documents;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.text;
+
+import java.util.List;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** How a collection is sharded, in the form of an entry of the lab's plan. An empty document means unsharded. */
+@NullMarked
+public record Placement(BsonDocument fields) {
+    public static final Placement UNSHARDED = new Placement(doc());
+
+    public boolean isSharded() {
+        return !key().isEmpty();
+    }
+
+    public BsonDocument key() {
+        return fields.getDocument("key", doc());
+    }
+
+    /** Returns the zone ranges, each with {@code zone}, {@code min} and {@code max}. */
+    public List<BsonDocument> zones() {
+        return documents(fields, "zones");
+    }
+
+    /** Returns the collection that this one is colocated with, or the empty string. */
+    public String parent() {
+        return text(fields, "colocateWith");
+    }
+
+    public boolean needsOstraka() {
+        return !parent().isEmpty()
+                || flag(fields, "globalUniqueIndexes")
+                || !documents(fields, "globalIndexes").isEmpty();
+    }
+
+    public boolean hasSameKey(Placement other) {
+        return Indexes.sameKey(key(), other.key());
+    }
+
+    /** Whether the index starts with the fields of the shard key. */
+    public boolean isPrefixOf(BsonDocument index) {
+        return isSharded()
+                && index.getDocument("key").keySet().stream()
+                        .limit(key().size())
+                        .toList()
+                        .equals(List.copyOf(key().keySet()));
+    }
+}

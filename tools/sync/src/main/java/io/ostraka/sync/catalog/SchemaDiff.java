@@ -1,0 +1,125 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.text;
+
+import io.ostraka.sync.client.Bsons;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** The differences in options and indexes between a wanted definition and the target's. */
+@NullMarked
+public record SchemaDiff(Definition wanted, Definition actual) {
+    /** The options that {@code collMod} can change, with the values that mean absent. */
+    private static final BsonDocument MUTABLE = doc(
+            "validator",
+            doc(),
+            "validationLevel",
+            "strict",
+            "validationAction",
+            "error",
+            "changeStreamPreAndPostImages",
+            doc("enabled", false),
+            Indexes.TTL,
+            "off",
+            "size",
+            0,
+            "max",
+            0);
+
+    private static final List<String> PHYSICAL =
+            List.of("storageEngine", "indexOptionDefaults", "autoIndexId", "flags");
+
+    /** Whether the collection must be created again. */
+    public boolean isIncompatible() {
+        if (wanted.isView()
+                && actual.isView()
+                && !doc("p", wanted.options().getArray("pipeline"))
+                        .toJson()
+                        .equals(doc("p", actual.options().getArray("pipeline")).toJson())) {
+            return true;
+        }
+        return !Bsons.equivalent(fixedOptions(wanted), fixedOptions(actual));
+    }
+
+    /** Returns the arguments of the {@code collMod} commands to run. */
+    public List<BsonDocument> modifications() {
+        BsonDocument options = doc();
+        MUTABLE.keySet().forEach(name -> {
+            if (!Bsons.equivalent(option(wanted, name), option(actual, name))) {
+                options.put(
+                        Map.of("size", "cappedSize", "max", "cappedMax").getOrDefault(name, name),
+                        option(wanted, name));
+            }
+        });
+        List<BsonDocument> all = new ArrayList<>(options.isEmpty() ? List.of() : List.of(options));
+        for (BsonDocument index : wanted.indexes()) {
+            actual.indexes().stream()
+                    .filter(each -> Indexes.compatible(index, each))
+                    .map(each -> Indexes.changes(index, each))
+                    .filter(changes -> !changes.isEmpty())
+                    .forEach(changes -> all.add(doc("index", Bsons.merge(doc("name", text(index, "name")), changes))));
+        }
+        return all;
+    }
+
+    List<BsonDocument> missingIndexes() {
+        return wanted.indexes().stream()
+                .filter(index -> actual.indexes().stream().noneMatch(each -> satisfies(each, index)))
+                .toList();
+    }
+
+    List<BsonDocument> extraIndexes() {
+        return actual.indexes().stream()
+                .filter(index -> !isImplicit(index)
+                        && wanted.indexes().stream().noneMatch(each -> Indexes.compatible(each, index)))
+                .toList();
+    }
+
+    /** Describes each difference. */
+    public List<String> describe() {
+        if (isIncompatible()) {
+            return List.of("has the options " + actual.options().toJson() + " on the target, expected "
+                    + wanted.options().toJson());
+        }
+        return Stream.of(
+                        modifications().stream().map(change -> "lacks " + change.toJson() + " on the target"),
+                        missingIndexes().stream().map(index -> "lacks the index " + index.toJson() + " on the target"),
+                        extraIndexes().stream()
+                                .map(index -> "has the extra index " + index.toJson() + " on the target"))
+                .flatMap(lines -> lines)
+                .toList();
+    }
+
+    private boolean satisfies(BsonDocument present, BsonDocument index) {
+        return Indexes.compatible(
+                        index, isImplicit(present) ? Bsons.merge(present, doc("name", text(index, "name"))) : present)
+                && (!index.containsKey("global") || present.containsKey("global"));
+    }
+
+    /** Whether the server needs the index, for the shard key or for the expiry of a time series. */
+    private boolean isImplicit(BsonDocument index) {
+        BsonDocument key = index.getDocument("key");
+        return Stream.of("collation", "partialFilterExpression", "sparse").noneMatch(index::containsKey)
+                && (Indexes.sameKey(key, actual.placement().key())
+                        || (actual.isTimeSeries()
+                                && Indexes.sameKey(
+                                        key, doc(text(actual.options().getDocument("timeseries"), "timeField"), 1))));
+    }
+
+    private static BsonValue option(Definition definition, String name) {
+        BsonValue value = definition.options().get(name, MUTABLE.get(name));
+        // MongoDB lists a removed document limit as the largest integer.
+        return name.equals("max") && value.asNumber().longValue() >= Integer.MAX_VALUE ? new BsonInt32(0) : value;
+    }
+
+    private static BsonDocument fixedOptions(Definition definition) {
+        return Bsons.without(Bsons.without(definition.options(), MUTABLE.keySet()), PHYSICAL);
+    }
+}

@@ -1,0 +1,120 @@
+package io.ostraka.sync.catalog;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.SyncException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Creates and alters collections. {@code guard} runs before each command and throws if the caller may no longer write. */
+@NullMarked
+public record SchemaWriter(Endpoint target, Runnable guard) {
+    private static final BsonDocument SIMPLE = doc("locale", "simple");
+
+    public void drop(String namespace) {
+        guard.run();
+        target.collection(namespace).drop();
+    }
+
+    /** Creates and shards a collection. Indexes that are neither unique nor needed for sharding are left for later. */
+    public void create(Definition wanted) {
+        write("create", wanted, wanted.options());
+        Placement placement = wanted.placement();
+        if (placement.isSharded()) {
+            createIndexes(
+                    wanted,
+                    wanted.indexes().stream().filter(placement::isPrefixOf).toList());
+            setZones(wanted, List.of());
+            BsonDocument command = doc(
+                    "shardCollection",
+                    wanted.namespace(),
+                    "key",
+                    placement.key(),
+                    "unique",
+                    flag(placement.fields(), "unique"));
+            if (wanted.options().containsKey("collation")) {
+                command.put("collation", SIMPLE);
+            }
+            if (!placement.parent().isEmpty()) {
+                command.put("colocateWith", new BsonString(placement.parent()));
+            }
+            if (flag(placement.fields(), "globalUniqueIndexes")) {
+                command.put("globalUniqueIndexes", BsonBoolean.TRUE);
+            }
+            guard.run();
+            target.admin(command);
+        }
+        createIndexes(
+                wanted,
+                wanted.indexes().stream().filter(index -> flag(index, "unique")).toList());
+    }
+
+    public SchemaDiff compare(Definition wanted) {
+        return new SchemaDiff(
+                wanted,
+                Catalog.find(target, wanted.namespace())
+                        .orElseThrow(() -> new SyncException(wanted.namespace() + " was dropped on the target")));
+    }
+
+    /** Makes options and indexes equal. */
+    public void alter(SchemaDiff diff) {
+        modify(diff);
+        diff.extraIndexes().forEach(index -> write("dropIndexes", diff.wanted(), doc("index", text(index, "name"))));
+        createIndexes(diff.wanted(), diff.missingIndexes());
+    }
+
+    /** Applies only the changes that {@code collMod} can make. */
+    public void modify(SchemaDiff diff) {
+        diff.modifications().forEach(change -> write("collMod", diff.wanted(), change));
+    }
+
+    /** Replaces the present zone ranges. */
+    public void setZones(Definition wanted, List<BsonDocument> present) {
+        List<BsonDocument> zones = wanted.placement().zones();
+        Stream.concat(
+                        present.stream()
+                                .filter(zone -> !zones.contains(zone))
+                                .map(zone -> Bsons.merge(zone, doc("zone", BsonNull.VALUE))),
+                        zones.stream())
+                .forEach(zone -> {
+                    guard.run();
+                    target.admin(Bsons.merge(doc("updateZoneKeyRange", wanted.namespace()), zone));
+                });
+    }
+
+    private void createIndexes(Definition wanted, List<BsonDocument> indexes) {
+        // An index that is listed without a collation would otherwise inherit the collection's.
+        BsonDocument defaults = wanted.options().containsKey("collation") ? doc("collation", SIMPLE) : doc();
+        if (!indexes.isEmpty()) {
+            write(
+                    "createIndexes",
+                    wanted,
+                    doc(
+                            "indexes",
+                            indexes.stream()
+                                    .map(index -> Bsons.merge(defaults, Bsons.without(index, List.of("prepareUnique"))))
+                                    .toList()));
+        }
+    }
+
+    private void write(String command, Definition wanted, BsonDocument arguments) {
+        guard.run();
+        try {
+            target.write(command, wanted.namespace(), arguments);
+        } catch (MongoCommandException e) {
+            throw new MongoException(
+                    e.getCode(), command + " on " + wanted.namespace() + " failed: " + e.getErrorMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Collection definitions: reading, selecting and comparing them, and creating them on the target. */
+package io.ostraka.sync.catalog;

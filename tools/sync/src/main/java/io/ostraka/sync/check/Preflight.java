@@ -1,0 +1,142 @@
+package io.ostraka.sync.check;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.strings;
+import static io.ostraka.sync.client.Bsons.text;
+
+import io.ostraka.sync.catalog.Catalog;
+import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.Placement;
+import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Output;
+import io.ostraka.sync.state.Phase;
+import io.ostraka.sync.state.StateStore;
+import io.ostraka.sync.transfer.Sides;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** The checks that only read both sides. Every new sync runs them. */
+@NullMarked
+public record Preflight(Sides sides, Findings findings) {
+    private static final int MIN_WIRE_VERSION = 25;
+
+    /** Returns the definitions that the target would get. */
+    public Map<String, Definition> run(Scope scope, boolean allowWritable) {
+        Map<String, Definition> wanted = scope.wanted(sides.source(), sides.target());
+        if (wanted.isEmpty()) {
+            findings.warning("No collection of the source is selected.");
+        }
+        for (Endpoint side : List.of(sides.source(), sides.target())) {
+            if (Bsons.number(side.admin(doc("hello", 1)), "maxWireVersion") < MIN_WIRE_VERSION) {
+                findings.error("MongoDB before 8.0 is not supported. Upgrade it first.");
+            }
+        }
+        Access source = Access.of(sides.source());
+        source.checkReading("source", wanted.keySet(), findings);
+        source.checkCutover(findings::warning);
+        if (source.loggedIn() && !sides.source().isOstraka()) {
+            findings.warning(
+                    "MongoDB's write block does not stop users with the 'root' or 'restore' role. The application must not use them.");
+        }
+        Access.of(sides.target()).checkWriting("target", wanted.keySet(), allowWritable, findings);
+        if (new StateStore(sides.source())
+                .job()
+                .filter(job -> job.phase() != Phase.DONE)
+                .isPresent()) {
+            findings.error("The source is the target of an unfinished sync.");
+        }
+        checkNamespaces(wanted);
+        checkPlan(scope, wanted);
+        Set<String> zones = sides.target().shards().stream()
+                .flatMap(shard -> strings(shard, "tags").stream())
+                .collect(Collectors.toSet());
+        wanted.values().forEach(each -> checkCollection(each, zones));
+        new CapacityCheck(sides, findings).run(wanted.values());
+        return wanted;
+    }
+
+    private void checkNamespaces(Map<String, Definition> wanted) {
+        Set<String> copied = sides.store().collections().keySet();
+        Set<String> others = Catalog.read(sides.target(), namespace -> !copied.contains(namespace))
+                .keySet();
+        others.stream()
+                .filter(wanted::containsKey)
+                .forEach(namespace ->
+                        findings.error(namespace + " already exists on the target. Drop it, or use --exclude."));
+        others.stream()
+                .filter(namespace -> !wanted.containsKey(namespace))
+                .findFirst()
+                .ifPresent(namespace -> findings.warning("The target has other collections, such as " + namespace
+                        + ". Writes to them are blocked until the cutover too."));
+        for (String name : sides.source().client().getDatabase("admin").listCollectionNames()) {
+            if (!name.matches("system\\..*|temp(users|roles)") && !("admin." + name).startsWith(StateStore.PREFIX)) {
+                findings.warning("admin." + name + " is not copied, because it is in a system database.");
+            }
+        }
+    }
+
+    private void checkPlan(Scope scope, Map<String, Definition> wanted) {
+        scope.plan().forEach((namespace, placement) -> {
+            if (!wanted.containsKey(namespace)) {
+                findings.error("The plan names " + namespace + ", which is not among the selected collections.");
+            }
+            if (placement.isSharded() && !sides.target().isSharded()) {
+                findings.error("The plan shards " + namespace + ", but the target is a replica set.");
+            }
+            if (placement.needsOstraka() && !sides.target().isOstraka()) {
+                findings.error("The plan gives " + namespace + " global indexes or colocation, which MongoDB lacks.");
+            }
+        });
+        if (sides.source().isSharded() && !sides.target().isSharded()) {
+            findings.warning("The target is a replica set, so shard keys and zones are not copied.");
+        }
+    }
+
+    private void checkCollection(Definition wanted, Set<String> zones) {
+        String namespace = wanted.namespace();
+        Placement placement = wanted.placement();
+        if (wanted.isCopiedAtCutover()) {
+            findings.warning(namespace + " (" + Output.megabytes(sides.source().dataBytes(namespace))
+                    + ") has no change stream in MongoDB. It is copied at cutover, while writes are blocked.");
+        }
+        if (wanted.options().containsKey("encryptedFields")) {
+            findings.error(namespace + " uses Queryable Encryption, which cannot be copied.");
+        }
+        if (wanted.isTimeSeries()
+                && !placement.zones().isEmpty()
+                && !sides.target().isOstraka()) {
+            findings.error("The zones of the time series " + namespace
+                    + " cannot be copied to MongoDB. Give it a --plan without zones.");
+        }
+        placement.zones().stream()
+                .map(zone -> text(zone, "zone"))
+                .distinct()
+                .filter(zone -> !zones.contains(zone))
+                .forEach(zone -> findings.error(namespace + " uses the zone '" + zone
+                        + "', which no shard of the target has. Run sh.addShardToZone() there."));
+        strings(placement.fields(), "extensions")
+                .forEach(extension -> findings.error(
+                        namespace + " uses " + extension + ", which is not copied. Choose its sharding with --plan."));
+        for (BsonDocument index : wanted.indexes()) {
+            String name = "The index " + text(index, "name") + " of " + namespace;
+            if (flag(index, "prepareUnique")) {
+                findings.warning(name + " is copied without prepareUnique.");
+            }
+            if (placement.isSharded()
+                    && flag(index, "unique")
+                    && !index.containsKey("global")
+                    && !placement.isPrefixOf(index)) {
+                findings.error(
+                        name
+                                + " is unique but does not start with the shard key. Use a --plan with another key, or on Ostraka with globalUniqueIndexes.");
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.ostraka.sync.cli;
+
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Output;
+import io.ostraka.sync.run.SyncRun;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+
+/** The options of {@code ostraka sync abort}. */
+@Command(name = "ostraka sync abort", description = "Forgets a stopped sync and unblocks its target. Deletes no data.")
+@NullMarked
+final class AbortCommand extends TargetCommand {
+    @Override
+    boolean execute(Output output, CompletableFuture<?> stop) {
+        try (Endpoint target = Connector.connect("target", to)) {
+            SyncRun.abort(target, new PaceOptions().workers(stop, output), output);
+            return true;
+        }
+    }
+}

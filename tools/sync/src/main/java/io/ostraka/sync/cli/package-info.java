@@ -1,0 +1,2 @@
+/** The command line of {@code ostraka sync}. */
+package io.ostraka.sync.cli;

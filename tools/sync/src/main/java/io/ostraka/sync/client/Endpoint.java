@@ -1,0 +1,189 @@
+package io.ostraka.sync.client;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.documents;
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoException;
+import com.mongodb.MongoNamespace;
+import com.mongodb.ReadConcern;
+import com.mongodb.WriteConcern;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.FindIterable;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** One side of a sync. Reads are majority-committed and see everything before the last {@link #now}. Thread-safe. */
+@NullMarked
+public final class Endpoint implements AutoCloseable {
+    private static final int BATCH_SIZE = 4_000;
+
+    private final MongoClient client;
+    private final boolean sharded;
+    private final boolean ostraka;
+    private final String identity;
+    private final AtomicLong readAfter = new AtomicLong();
+
+    /** Takes ownership of the client. {@code role} names the side in errors. */
+    public Endpoint(String role, MongoClient client) {
+        this.client = client;
+        try {
+            BsonDocument hello = admin(doc("hello", 1));
+            sharded = text(hello, "msg").equals("isdbgrid");
+            if (!sharded && !hello.containsKey("setName")) {
+                throw new SyncException("it is neither a replica set nor a sharded cluster");
+            }
+            ostraka = admin(doc("buildInfo", 1)).containsKey("ostraka");
+            identity = (sharded
+                            ? list("config.version", doc()).getFirst().getObjectId("clusterId")
+                            : admin(doc("replSetGetConfig", 1))
+                                    .getDocument("config")
+                                    .getDocument("settings")
+                                    .getObjectId("replicaSetId"))
+                    .getValue()
+                    .toHexString();
+            now();
+        } catch (RuntimeException e) {
+            client.close();
+            String remedy = e instanceof MongoException failure && failure.getCode() == Failures.UNAUTHORIZED
+                    ? ". Log in as a user with the 'clusterMonitor' role."
+                    : "";
+            throw new SyncException("Cannot use the " + role + ": " + Failures.describe(e) + remedy, e);
+        }
+    }
+
+    public MongoClient client() {
+        return client;
+    }
+
+    public boolean isSharded() {
+        return sharded;
+    }
+
+    public boolean isOstraka() {
+        return ostraka;
+    }
+
+    /** Identifies the deployment regardless of its addresses. */
+    public String identity() {
+        return identity;
+    }
+
+    /** Returns a cluster time that is not before anything that this client has read or written. */
+    public BsonTimestamp now() {
+        BsonTimestamp time = admin(doc("ping", 1)).getDocument("$clusterTime").getTimestamp("clusterTime");
+        readAfter.accumulateAndGet(time.getValue(), Math::max);
+        return time;
+    }
+
+    public BsonDocument admin(BsonDocument command) {
+        return run("admin", command);
+    }
+
+    public BsonDocument run(String database, BsonDocument command) {
+        BsonDocument reply = client.getDatabase(database).runCommand(command, BsonDocument.class);
+        if (reply.get("writeConcernError") instanceof BsonDocument error) {
+            throw Failures.of(error);
+        }
+        return reply;
+    }
+
+    /** Runs a command on a collection with majority write concern, and throws its first write error. */
+    public void write(String command, String namespace, BsonDocument arguments) {
+        MongoNamespace name = new MongoNamespace(namespace);
+        List<BsonDocument> errors = documents(
+                run(
+                        name.getDatabaseName(),
+                        Bsons.merge(
+                                doc(command, name.getCollectionName(), "writeConcern", doc("w", "majority")),
+                                arguments)),
+                "writeErrors");
+        if (!errors.isEmpty()) {
+            throw Failures.of(errors.getFirst());
+        }
+    }
+
+    public void blockWrites(boolean blocked) {
+        admin(doc("setUserWriteBlockMode", 1, "global", blocked));
+    }
+
+    public MongoCollection<BsonDocument> collection(String namespace) {
+        MongoNamespace name = new MongoNamespace(namespace);
+        return client.getDatabase(name.getDatabaseName())
+                .getCollection(name.getCollectionName(), BsonDocument.class)
+                .withWriteConcern(WriteConcern.MAJORITY);
+    }
+
+    /** Reads a small collection of metadata. */
+    public List<BsonDocument> list(String namespace, BsonDocument filter) {
+        return collection(namespace)
+                .withReadConcern(ReadConcern.MAJORITY)
+                .find(filter)
+                .into(new ArrayList<>());
+    }
+
+    /** Opens a cursor for the query that {@code query} configures. The caller must close the stream. */
+    public Stream<RawBsonDocument> scan(String namespace, Consumer<FindIterable<RawBsonDocument>> query) {
+        ClientSession session = client.startSession();
+        try {
+            session.advanceOperationTime(new BsonTimestamp(readAfter.get()));
+            FindIterable<RawBsonDocument> find = collection(namespace)
+                    .withReadConcern(ReadConcern.MAJORITY)
+                    .find(session, RawBsonDocument.class)
+                    .batchSize(BATCH_SIZE);
+            query.accept(find);
+            MongoCursor<RawBsonDocument> cursor = find.cursor();
+            return Stream.iterate(cursor, MongoCursor::hasNext, same -> same)
+                    .map(MongoCursor::next)
+                    .onClose(cursor::close)
+                    .onClose(session::close);
+        } catch (RuntimeException e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    public Stream<RawBsonDocument> fetch(String namespace, Collection<DocumentId> ids) {
+        return scan(namespace, find -> find.filter(DocumentId.filter(ids)));
+    }
+
+    public Map<DocumentId, Digest> digests(String namespace, Collection<DocumentId> ids) {
+        try (Stream<RawBsonDocument> found = fetch(namespace, ids)) {
+            return found.collect(Collectors.toMap(DocumentId::of, Digest::of, Digest::plus));
+        }
+    }
+
+    /** Hashes a whole collection regardless of the order of documents and fields. */
+    public Digest unorderedDigest(String namespace) {
+        try (Stream<RawBsonDocument> found = scan(namespace, _ -> {})) {
+            return found.map(Digest::unordered).reduce(Digest.EMPTY, Digest::plus);
+        }
+    }
+
+    public long dataBytes(String namespace) {
+        MongoNamespace name = new MongoNamespace(namespace);
+        return Bsons.number(run(name.getDatabaseName(), doc("collStats", name.getCollectionName())), "size");
+    }
+
+    public List<BsonDocument> shards() {
+        return sharded ? documents(admin(doc("listShards", 1)), "shards") : List.of();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,91 @@
+package io.ostraka.sync.client;
+
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoConnectionPoolClearedException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Classifies the errors of both products. */
+@NullMarked
+public final class Failures {
+    public static final int UNAUTHORIZED = 13;
+    public static final int NAMESPACE_NOT_FOUND = 26;
+    public static final int WRITE_CONFLICT = 112;
+    public static final int HISTORY_LOST = 286;
+    public static final int WRITES_BLOCKED = 371;
+    public static final int DUPLICATE_KEY = 11000;
+    private static final int OUT_OF_DISK_SPACE = 14031;
+
+    /** Unreachable hosts, elections, shutdowns and timeouts. */
+    private static final Set<Integer> FAILOVER = Set.of(
+            6, 7, 50, 64, 89, 90, 91, 133, 134, 189, 202, 262, 317, 384, 9001, 10058, 10107, 11600, 11601, 11602, 13435,
+            13436);
+
+    /** Lost cursors, stale routing, and conflicts with a migration or a DDL operation. */
+    private static final Set<Integer> CONFLICT = Set.of(
+            24,
+            NAMESPACE_NOT_FOUND,
+            43,
+            46,
+            63,
+            WRITE_CONFLICT,
+            117,
+            136,
+            150,
+            175,
+            234,
+            237,
+            239,
+            246,
+            249,
+            251,
+            276,
+            12586,
+            12587,
+            13388);
+
+    private Failures() {}
+
+    public static boolean isTransient(MongoException e) {
+        return e instanceof MongoSocketException
+                || e instanceof MongoTimeoutException
+                || e instanceof MongoConnectionPoolClearedException
+                || e.hasErrorLabel("RetryableWriteError")
+                || e.hasErrorLabel("ResumableChangeStreamError")
+                || isTransient(e.getCode())
+                || (e.getCause() instanceof MongoException cause && isTransient(cause));
+    }
+
+    private static boolean isTransient(int code) {
+        return FAILOVER.contains(code) || CONFLICT.contains(code);
+    }
+
+    /** Whether a write error is caused by the document rather than by the state of the server. */
+    public static boolean concernsDocument(int code) {
+        return !isTransient(code) && code != UNAUTHORIZED && code != WRITES_BLOCKED && code != OUT_OF_DISK_SPACE;
+    }
+
+    /** Converts a write error or a write concern error. */
+    public static MongoException of(BsonDocument error) {
+        return new MongoException(error.getNumber("code").intValue(), text(error, "errmsg"));
+    }
+
+    public static String describe(Throwable failure) {
+        String message = failure instanceof MongoCommandException e
+                ? e.getErrorMessage() + " (" + e.getErrorCodeName() + ")"
+                : String.valueOf(failure.getMessage());
+        return switch (failure instanceof MongoException e ? e.getCode() : 0) {
+            case HISTORY_LOST ->
+                "The source's oplog no longer reaches back to the position of this sync. Enlarge the oplog, run 'ostraka sync abort', drop the copied databases and start again.";
+            case WRITES_BLOCKED ->
+                message + ". The target's user needs the 'restore' role, and an Ostraka target needs this release.";
+            default -> message;
+        };
+    }
+}

@@ -1,0 +1,131 @@
+package io.ostraka.sync.run;
+
+import io.ostraka.core.time.Clock;
+import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.SyncException;
+import io.ostraka.sync.state.Job;
+import io.ostraka.sync.state.Lease;
+import io.ostraka.sync.state.Position;
+import io.ostraka.sync.state.RetryQueue;
+import io.ostraka.sync.transfer.Copier;
+import io.ostraka.sync.transfer.Follower;
+import io.ostraka.sync.transfer.Sides;
+import io.ostraka.sync.verify.CatchUp;
+import io.ostraka.sync.verify.Verifier;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** Brings the target level with the source for a cutover, first under writes and then with the source blocked. */
+@NullMarked
+final class Drain implements AutoCloseable {
+    private static final Duration ACCEPTABLE_LAG = Duration.ofSeconds(2);
+    private static final int MAX_CATCH_UP_ROUNDS = 20;
+
+    private final Sides sides;
+    private final Scope scope;
+    private final Lease lease;
+    private final Follower follower;
+    private volatile boolean canceled;
+
+    Drain(Sides sides, Job job, Lease lease) {
+        this.sides = sides;
+        this.lease = lease;
+        scope = job.scope();
+        follower = new Follower(sides, job, lease, this::check);
+    }
+
+    /** Verifies the ranges that no earlier verification covered, and reduces the lag. */
+    void prepare() {
+        catchUp();
+        Verifier verifier = new Verifier(sides, scope, () -> Optional.of(catchUp()), false);
+        verifier.compareDocuments(scope.wanted(sides.source(), sides.target()).values());
+        requireEqual(verifier);
+        sides.output().result("Verified " + verifier.compared() + " documents that no earlier verification covered.");
+        follower.expedite();
+        for (int round = 0; round < MAX_CATCH_UP_ROUNDS; round++) {
+            long start = Clock.SYSTEM.nanos();
+            catchUp();
+            if (Clock.SYSTEM.nanos() - start < ACCEPTABLE_LAG.toNanos()) {
+                return;
+            }
+        }
+    }
+
+    /** Returns only if the target equals the blocked source. */
+    void finish(SourceBlock block) {
+        block.awaitWriters(sides.workers(), sides.output(), this::check);
+        BsonTimestamp end = SourceBlock.barrier(sides.source());
+        Map<String, Definition> wanted = scope.wanted(sides.source(), sides.target());
+        Runnable step = () -> follower.step()
+                .writtenAfter(
+                        end,
+                        namespace -> Optional.ofNullable(wanted.get(namespace))
+                                .filter(Definition::expires)
+                                .isPresent())
+                .ifPresent(namespace -> {
+                    throw new SyncException(
+                            namespace
+                                    + " was written after the source was blocked. Stop the clients that bypass the block, such as MongoDB users with the 'root' or 'restore' role.");
+                });
+        while (!follower.position().isAfter(end)) {
+            step.run();
+        }
+        follower.expedite();
+        step.run();
+        sides.workers()
+                .forEach(
+                        wanted.values().stream()
+                                .filter(Definition::isCopiedAtCutover)
+                                .toList(),
+                        new Copier(sides, this::check)::copyAtCutover);
+        Verifier verifier = new Verifier(sides, scope, CatchUp.NONE, false);
+        verifier.compareDefinitions(true);
+        verifier.compareDocuments(wanted.values());
+        requireEqual(verifier);
+        BsonTimestamp last = SourceBlock.barrier(sides.source());
+        while (!follower.position().isAfter(last)) {
+            step.run();
+        }
+        List<RetryQueue.Entry> queued = sides.store().retries().page(Optional.empty());
+        if (!queued.isEmpty()) {
+            throw new SyncException("Cannot copy " + queued.getFirst() + ".");
+        }
+    }
+
+    /** Makes a running {@link #finish} fail before its next write. */
+    void cancel() {
+        canceled = true;
+    }
+
+    private Position catchUp() {
+        BsonTimestamp now = SourceBlock.barrier(sides.source());
+        while (!follower.position().isAfter(now)) {
+            follower.step();
+        }
+        return follower.position();
+    }
+
+    private void check() {
+        if (canceled) {
+            throw new SyncException("The cutover was canceled.");
+        }
+        lease.check();
+    }
+
+    private static void requireEqual(Verifier verifier) {
+        if (verifier.differences() > 0) {
+            throw new SyncException(
+                    "The target differs from the source. 'ostraka sync verify --repair' has differing documents copied again.");
+        }
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

@@ -1,0 +1,75 @@
+package io.ostraka.sync.state;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.documents;
+
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.IdRange;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Records which ranges of each collection a copy or a verification has finished. */
+@NullMarked
+public record RangeLog(Endpoint target, String collection) {
+    /** An unfinished range, with its estimated size. */
+    public record Task(String namespace, String generation, int index, IdRange range, long bytes) {}
+
+    /** Returns the unfinished ranges. A collection is split when its generation is first seen. */
+    public List<Task> remaining(Endpoint source, String namespace, String generation, boolean split) {
+        BsonDocument key = doc("_id", namespace, "generation", generation);
+        BsonDocument entry = target.list(collection, key).stream().findFirst().orElseGet(() -> {
+            long bytes = source.dataBytes(namespace);
+            BsonDocument fresh = Bsons.merge(
+                    key,
+                    doc(
+                            "bytes",
+                            bytes,
+                            "bounds",
+                            split ? IdRange.bounds(source, namespace, bytes) : List.of(),
+                            "done",
+                            List.of()));
+            target.collection(collection).deleteOne(doc("_id", namespace, "generation", doc("$ne", generation)));
+            // If two verifications split at once, the first one's bounds count.
+            target.write(
+                    "update",
+                    collection,
+                    doc(
+                            "updates",
+                            List.of(doc("q", doc("_id", namespace), "u", doc("$setOnInsert", fresh), "upsert", true))));
+            return target.list(collection, key).stream().findFirst().orElse(fresh);
+        });
+        List<BsonDocument> bounds = documents(entry, "bounds");
+        Set<BsonValue> done = new HashSet<>(entry.getArray("done"));
+        return IntStream.rangeClosed(0, bounds.size())
+                .filter(i -> !done.contains(new BsonInt32(i)))
+                .mapToObj(i -> new Task(
+                        namespace,
+                        generation,
+                        i,
+                        IdRange.of(bounds, i),
+                        Bsons.number(entry, "bytes") / (bounds.size() + 1)))
+                .toList();
+    }
+
+    public void finish(Task task) {
+        BsonDocument filter = doc("_id", task.namespace(), "generation", task.generation());
+        if (!task.range().min().isEmpty()) {
+            filter.put("bounds." + (task.index() - 1), task.range().min());
+        }
+        if (!task.range().max().isEmpty()) {
+            filter.put("bounds." + task.index(), task.range().max());
+        }
+        target.collection(collection).updateOne(filter, doc("$addToSet", doc("done", task.index())));
+    }
+
+    void forget(BsonDocument filter) {
+        target.collection(collection).deleteMany(filter);
+    }
+}

@@ -1,0 +1,121 @@
+package io.ostraka.sync.state;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoWriteException;
+import com.mongodb.client.model.ReplaceOptions;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Failures;
+import io.ostraka.sync.client.SyncException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** The state on one side. The {@code admin} database is exempt from write blocks and from change streams. */
+@NullMarked
+public record StateStore(Endpoint side) {
+    public static final String PREFIX = "admin.ostraka_sync";
+    private static final String COLLECTIONS = PREFIX + "_collections";
+
+    public Optional<Job> job() {
+        Optional<BsonDocument> stored =
+                side.list(PREFIX, doc("_id", "job")).stream().findFirst();
+        if (stored.isPresent() && Bsons.number(stored.get(), "version") != Job.VERSION) {
+            throw new SyncException("The sync was started by a later release. Continue it with that release.");
+        }
+        return stored.map(Job::new);
+    }
+
+    public Job requireJob() {
+        return job().orElseThrow(() -> new SyncException("The target has no sync. Run 'ostraka sync' first."));
+    }
+
+    public void create(Job job) {
+        try {
+            side.collection(PREFIX).insertOne(job.stored());
+        } catch (MongoWriteException e) {
+            throw e.getCode() == Failures.DUPLICATE_KEY
+                    ? new SyncException("Another sync has just started on this target.", e)
+                    : e;
+        }
+    }
+
+    /** Updates the job if it matches, and counts that as a heartbeat. */
+    boolean updateJob(BsonDocument expected, BsonDocument fields) {
+        return side.collection(PREFIX)
+                        .updateOne(
+                                Bsons.merge(doc("_id", "job"), expected),
+                                doc("$set", fields, "$inc", doc("heartbeat", 1L)))
+                        .getMatchedCount()
+                == 1;
+    }
+
+    public Map<String, CollectionState> collections() {
+        return side.list(COLLECTIONS, doc()).stream()
+                .map(CollectionState::parse)
+                .collect(Collectors.toMap(CollectionState::namespace, each -> each));
+    }
+
+    public void save(CollectionState state) {
+        side.collection(COLLECTIONS)
+                .replaceOne(doc("_id", state.namespace()), state.toStored(), new ReplaceOptions().upsert(true));
+    }
+
+    public void forget(String namespace) {
+        retries().forget(doc("namespace", namespace));
+        copied().forget(doc("_id", namespace));
+        verified().forget(doc("_id", namespace));
+        side.collection(COLLECTIONS).deleteOne(doc("_id", namespace));
+    }
+
+    /** Removes the job last, so that an interrupted removal can be repeated. */
+    public void clear() {
+        retries().forget(doc());
+        copied().forget(doc());
+        verified().forget(doc());
+        side.collection(COLLECTIONS).deleteMany(doc());
+        side.collection(PREFIX).deleteMany(doc());
+    }
+
+    public RangeLog copied() {
+        return new RangeLog(side, PREFIX + "_copied");
+    }
+
+    public RangeLog verified() {
+        return new RangeLog(side, PREFIX + "_verified");
+    }
+
+    public RetryQueue retries() {
+        return new RetryQueue(side);
+    }
+
+    /** Starts a verification, unless an interrupted one of the same subject can resume. Returns whether it resumes. */
+    public boolean beginVerification(String subject) {
+        if (note("verifying").equals(subject)) {
+            return true;
+        }
+        verified().forget(doc());
+        setNote("verifying", subject);
+        return false;
+    }
+
+    public void endVerification() {
+        setNote("verifying", "");
+    }
+
+    /** Returns a named value, or the empty string. */
+    public String note(String name) {
+        return side.list(PREFIX, doc("_id", name)).stream()
+                .map(stored -> text(stored, "value"))
+                .findFirst()
+                .orElse("");
+    }
+
+    public void setNote(String name, String value) {
+        side.collection(PREFIX).replaceOne(doc("_id", name), doc("value", value), new ReplaceOptions().upsert(true));
+    }
+}

@@ -1,0 +1,70 @@
+package io.ostraka.sync.transfer;
+
+import static io.ostraka.sync.client.Bsons.doc;
+
+import com.mongodb.client.ChangeStreamIterable;
+import com.mongodb.client.MongoChangeStreamCursor;
+import io.ostraka.core.time.Clock;
+import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.state.Position;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the source's change stream in batches. Events carry only keys, so none is too large. Not thread-safe. */
+@NullMarked
+public final class ChangeFeed implements AutoCloseable {
+    private static final Duration MAX_WAIT = Duration.ofMillis(100);
+    private static final int BATCH_SIZE = 20_000;
+
+    private final MongoChangeStreamCursor<RawBsonDocument> cursor;
+    private final Scope scope;
+    private Position position;
+
+    public ChangeFeed(Endpoint source, Scope scope, Position start) {
+        this.scope = scope;
+        position = start;
+        ChangeStreamIterable<Document> stream = source.client()
+                .watch(List.of(
+                        doc("$project", doc("operationType", 1, "clusterTime", 1, "ns", 1, "to", 1, "documentKey", 1))))
+                .showExpandedEvents(true)
+                .batchSize(BATCH_SIZE)
+                .maxAwaitTime(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        start.token().ifPresentOrElse(stream::resumeAfter, () -> stream.startAtOperationTime(start.time()));
+        cursor = (MongoChangeStreamCursor<RawBsonDocument>)
+                stream.withDocumentClass(RawBsonDocument.class).cursor();
+    }
+
+    /** Returns the next events, which can be none. */
+    public Changes next() {
+        Changes changes = new Changes();
+        long start = Clock.SYSTEM.nanos();
+        while (!changes.isFull() && (cursor.available() > 0 || Clock.SYSTEM.nanos() - start < MAX_WAIT.toNanos())) {
+            RawBsonDocument event = cursor.tryNext();
+            if (event == null) {
+                break;
+            }
+            changes.add(event, scope);
+        }
+        BsonDocument token = cursor.getResumeToken();
+        if (token != null) {
+            position = Position.of(token);
+        }
+        return changes;
+    }
+
+    /** Returns the position after the last batch. */
+    public Position position() {
+        return position;
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}

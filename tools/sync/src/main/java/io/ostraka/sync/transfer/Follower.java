@@ -1,0 +1,178 @@
+package io.ostraka.sync.transfer;
+
+import io.ostraka.core.time.Clock;
+import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.DocumentId;
+import io.ostraka.sync.state.Job;
+import io.ostraka.sync.state.Lease;
+import io.ostraka.sync.state.Position;
+import io.ostraka.sync.state.RetryQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the target current. After any error, the next step resumes from the stored state. Thread-safe. */
+@NullMarked
+public final class Follower implements AutoCloseable {
+    /** Zone changes, and some DDL operations of Ostraka, have no change event. */
+    private static final Duration CATALOG_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    private record Session(ChangeFeed feed, Reconciler reconciler) {}
+
+    private final Sides sides;
+    private final Scope scope;
+    private final Lease lease;
+    private final Runnable guard;
+    private @Nullable Session session;
+    private Position position;
+    private long catalogDueNanos;
+    private long retriesDueNanos;
+    private long applied;
+
+    /** Creates a follower that runs {@code guard} before each write. */
+    public Follower(Sides sides, Job job, Lease lease, Runnable guard) {
+        this.sides = sides;
+        this.lease = lease;
+        this.guard = guard;
+        scope = job.scope();
+        position = job.position();
+    }
+
+    public synchronized Position position() {
+        return position;
+    }
+
+    /** Makes the next step retry all queued documents and examine all collections. */
+    public synchronized void expedite() {
+        catalogDueNanos = Clock.SYSTEM.nanos();
+        retriesDueNanos = catalogDueNanos;
+    }
+
+    /** Applies one batch of events and stores the position after it. The first step runs the copy. */
+    public synchronized Changes step() {
+        try {
+            guard.run();
+            if (session == null) {
+                Reconciler reconciler = new Reconciler(sides, scope, guard);
+                session = new Session(new ChangeFeed(sides.source(), scope, position), reconciler);
+                expedite();
+            }
+            return advance(session.feed(), session.reconciler());
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Changes advance(ChangeFeed feed, Reconciler reconciler) {
+        Changes changes = feed.next();
+        // Later reads of the source now include these events.
+        sides.source().now();
+        boolean all = Clock.SYSTEM.nanos() - catalogDueNanos >= 0;
+        reconciler.apply(changes, feed.position().time(), all);
+        if (all) {
+            catalogDueNanos = Clock.SYSTEM.nanos() + CATALOG_INTERVAL.toNanos();
+        }
+        refresh(changes, reconciler);
+        long start = Clock.SYSTEM.nanos();
+        if (start - retriesDueNanos >= 0) {
+            retryQueued(reconciler);
+            // A long queue takes at most a fifth of the time.
+            retriesDueNanos = start + Math.max(RETRY_INTERVAL.toNanos(), 5 * (Clock.SYSTEM.nanos() - start));
+        }
+        reconciler.apply(new Changes(), feed.position().time(), false);
+        if (!feed.position().equals(position)) {
+            lease.checkpoint(feed.position());
+            position = feed.position();
+            sides.workers().progressed();
+        }
+        applied += changes.count();
+        sides.output().status(this::status);
+        return changes;
+    }
+
+    private void refresh(Changes changes, Reconciler reconciler) {
+        List<Runnable> tasks = new ArrayList<>();
+        Set<String> stale = ConcurrentHashMap.newKeySet();
+        for (String namespace : changes.written()) {
+            reconciler.definition(namespace).filter(Definition::isFollowed).ifPresent(collection -> {
+                Map<DocumentId, Boolean> touched = changes.documentsOf(namespace);
+                List<List<DocumentId>> groups = DocumentId.groups(touched.keySet());
+                DocumentRefresher refresher = new DocumentRefresher(sides, collection, guard);
+                if (collection.isCapped()) {
+                    tasks.add(() -> {
+                        if (!groups.stream()
+                                .allMatch(ids -> refresher.refreshCapped(ids, id -> touched.getOrDefault(id, false)))) {
+                            stale.add(namespace);
+                        }
+                    });
+                } else {
+                    groups.forEach(
+                            ids -> tasks.add(() -> sides.store().retries().add(namespace, refresher.refresh(ids))));
+                }
+            });
+        }
+        sides.workers().forEach(tasks, Runnable::run);
+        stale.forEach(reconciler::invalidate);
+    }
+
+    private void retryQueued(Reconciler reconciler) {
+        RetryQueue queue = sides.store().retries();
+        for (List<RetryQueue.Entry> page = queue.page(Optional.empty());
+                !page.isEmpty();
+                page = queue.page(Optional.of(page.getLast()))) {
+            page.stream()
+                    .collect(Collectors.groupingBy(RetryQueue.Entry::namespace))
+                    .forEach((namespace, entries) -> {
+                        Map<DocumentId, String> failed = new HashMap<>();
+                        reconciler
+                                .definition(namespace)
+                                .filter(Definition::isFollowed)
+                                .ifPresent(collection -> {
+                                    if (collection.isCapped()) {
+                                        reconciler.invalidate(namespace);
+                                    } else {
+                                        DocumentRefresher refresher = new DocumentRefresher(sides, collection, guard);
+                                        DocumentId.groups(entries.stream()
+                                                        .map(RetryQueue.Entry::id)
+                                                        .toList())
+                                                .forEach(ids -> failed.putAll(refresher.refresh(ids)));
+                                    }
+                                });
+                        queue.add(namespace, failed);
+                        queue.remove(entries.stream()
+                                .filter(entry -> !failed.containsKey(entry.id()))
+                                .toList());
+                    });
+        }
+    }
+
+    private String status() {
+        return "Following: " + applied + " changes applied, lag "
+                + Math.max(0, sides.source().now().getTime() - position.time().getTime()) + " s"
+                + sides.store().retries().page(Optional.empty()).stream()
+                        .findFirst()
+                        .map(entry -> "; retrying " + entry)
+                        .orElse("");
+    }
+
+    @Override
+    public synchronized void close() {
+        Session ended = session;
+        session = null;
+        if (ended != null) {
+            ended.feed().close();
+        }
+    }
+}

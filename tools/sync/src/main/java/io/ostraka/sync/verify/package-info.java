@@ -1,0 +1,2 @@
+/** Compares both sides, also while the source is being written. */
+package io.ostraka.sync.verify;
