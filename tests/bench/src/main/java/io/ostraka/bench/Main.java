@@ -15,6 +15,7 @@ import io.ostraka.bench.processes.HedgingBench;
 import io.ostraka.bench.processes.HotShardBench;
 import io.ostraka.bench.processes.SamplingBench;
 import io.ostraka.bench.processes.SecurityBench;
+import io.ostraka.bench.processes.SyncBench;
 import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
@@ -42,6 +43,7 @@ public final class Main {
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
                    ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
                    ostraka bench backup DIR [MB]  backup and restore beside the database tools in DIR
+                   ostraka bench sync DIR [MB [SECONDS]]  a live move from the MongoDB in DIR, beside its database tools
                    ostraka bench network MS MBIT LOSS [DIR]  a cluster across slow links, or the MongoDB in DIR; needs root
                    ostraka bench shards [COUNT ...]    CPU time and messages of each role, from 1 to 50 shards
                    ostraka bench soak [MINUTES [DIR]]  checked load with kills, migrations and backups; plots resource use
@@ -78,6 +80,7 @@ public final class Main {
             case "compare", "concurrent", "contention", "rebalance", "generated", "standard" ->
                 CompareCommand.run(what, Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
+            case "sync" -> SyncBench.run(Arrays.asList(rest));
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));
             case "soak" -> SoakBench.run(Arrays.asList(rest));

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /** A config server, shards and a router of Ostraka or MongoDB, each in its own process on loopback. */
 @NullMarked
 public final class ProcessCluster implements AutoCloseable {
+    /** With {@code ostraka.firstPort}, processes get consecutive ports instead of arbitrary free ones. */
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(Integer.getInteger("ostraka.firstPort", 0));
+
     private final Optional<Path> installation;
     private final Path directory = Files.createTempDirectory("ostraka-bench");
     private final List<Process> processes = new CopyOnWriteArrayList<>();
@@ -127,7 +131,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     public String spawn(String program, List<String> options, Host host) throws IOException {
         int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket free = new ServerSocket(
+                NEXT_PORT.getAndUpdate(next -> next == 0 ? 0 : next + 1), 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
         List<String> command = new ArrayList<>(installation

@@ -45,7 +45,12 @@ public record SchemaDiff(Definition wanted, Definition actual) {
                         .equals(doc("p", actual.options().getArray("pipeline")).toJson())) {
             return true;
         }
-        return !Bsons.equivalent(fixedOptions(wanted), fixedOptions(actual));
+        boolean changesRequiredIndex = actual.indexes().stream()
+                .filter(this::isImplicit)
+                .anyMatch(present -> wanted.indexes().stream()
+                        .anyMatch(index -> text(index, "name").equals(text(present, "name"))
+                                && !Indexes.compatible(index, present)));
+        return changesRequiredIndex || !Bsons.equivalent(fixedOptions(wanted), fixedOptions(actual));
     }
 
     /** Returns the arguments of the {@code collMod} commands to run. */
@@ -71,6 +76,8 @@ public record SchemaDiff(Definition wanted, Definition actual) {
 
     List<BsonDocument> missingIndexes() {
         return wanted.indexes().stream()
+                .filter(index ->
+                        actual.placement().isSharded() || !text(index, "name").equals("_id_"))
                 .filter(index -> actual.indexes().stream().noneMatch(each -> satisfies(each, index)))
                 .toList();
     }
@@ -100,7 +107,9 @@ public record SchemaDiff(Definition wanted, Definition actual) {
     private boolean satisfies(BsonDocument present, BsonDocument index) {
         return Indexes.compatible(
                         index, isImplicit(present) ? Bsons.merge(present, doc("name", text(index, "name"))) : present)
-                && (!index.containsKey("global") || present.containsKey("global"));
+                && (!index.containsKey("global")
+                        || present.containsKey("global")
+                        || !actual.placement().isSharded());
     }
 
     /** Whether the server needs the index, for the shard key or for the expiry of a time series. */

@@ -33,7 +33,8 @@ record CapacityCheck(Sides sides, Findings findings) {
         sides.output()
                 .result("Selected " + collections.size() + " collections and views with " + Output.megabytes(bytes)
                         + ".");
-        BsonDocument stats = sides.target().admin(doc("dbStats", 1));
+        // MongoDB reports disks only for an existing database, and Ostraka's admin database is not on the shards.
+        BsonDocument stats = sides.target().run(sides.target().isOstraka() ? "test" : "admin", doc("dbStats", 1));
         long free = Bsons.number(stats, "fsTotalSize") - Bsons.number(stats, "fsUsedSize");
         if (free < 2 * bytes) {
             findings.warning("The target reports " + Output.megabytes(free)

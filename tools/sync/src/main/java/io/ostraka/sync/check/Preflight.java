@@ -1,6 +1,5 @@
 package io.ostraka.sync.check;
 
-import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.flag;
 import static io.ostraka.sync.client.Bsons.strings;
 import static io.ostraka.sync.client.Bsons.text;
@@ -9,13 +8,10 @@ import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Placement;
 import io.ostraka.sync.catalog.Scope;
-import io.ostraka.sync.client.Bsons;
-import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
 import io.ostraka.sync.transfer.Sides;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,7 +21,6 @@ import org.jspecify.annotations.NullMarked;
 /** The checks that only read both sides. Every new sync runs them. */
 @NullMarked
 public record Preflight(Sides sides, Findings findings) {
-    private static final int MIN_WIRE_VERSION = 25;
 
     /** Returns the definitions that the target would get. */
     public Map<String, Definition> run(Scope scope, boolean allowWritable) {
@@ -33,11 +28,7 @@ public record Preflight(Sides sides, Findings findings) {
         if (wanted.isEmpty()) {
             findings.warning("No collection of the source is selected.");
         }
-        for (Endpoint side : List.of(sides.source(), sides.target())) {
-            if (Bsons.number(side.admin(doc("hello", 1)), "maxWireVersion") < MIN_WIRE_VERSION) {
-                findings.error("MongoDB before 8.0 is not supported. Upgrade it first.");
-            }
-        }
+
         Access source = Access.of(sides.source());
         source.checkReading("source", wanted.keySet(), findings);
         source.checkCutover(findings::warning);

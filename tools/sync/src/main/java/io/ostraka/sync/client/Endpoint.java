@@ -30,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Endpoint implements AutoCloseable {
     private static final int BATCH_SIZE = 4_000;
+    private static final int MIN_WIRE_VERSION = 25;
 
     private final MongoClient client;
     private final boolean sharded;
@@ -46,7 +47,12 @@ public final class Endpoint implements AutoCloseable {
             if (!sharded && !hello.containsKey("setName")) {
                 throw new SyncException("it is neither a replica set nor a sharded cluster");
             }
-            ostraka = admin(doc("buildInfo", 1)).containsKey("ostraka");
+            BsonDocument build = admin(doc("buildInfo", 1));
+            ostraka = build.containsKey("ostraka");
+            if (Bsons.number(hello, "maxWireVersion") < MIN_WIRE_VERSION
+                    || text(build.getDocument("ostraka", doc()), "version").matches("0\\.[12]\\..*")) {
+                throw new SyncException("it is older than MongoDB 8.0 or Ostraka 0.3. Upgrade it first.");
+            }
             identity = (sharded
                             ? list("config.version", doc()).getFirst().getObjectId("clusterId")
                             : admin(doc("replSetGetConfig", 1))

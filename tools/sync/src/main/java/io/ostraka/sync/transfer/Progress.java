@@ -4,12 +4,15 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.state.RangeLog;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
 /** Shows the progress of a pass over ranges. Thread-safe. */
 @NullMarked
 public final class Progress {
+    private static final long ESTIMATE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final long startNanos = Clock.SYSTEM.nanos();
     private final AtomicLong done = new AtomicLong();
     private final String activity;
@@ -24,6 +27,9 @@ public final class Progress {
 
     public void advance(long bytes) {
         long sum = done.addAndGet(bytes);
+        if (Clock.SYSTEM.nanos() - startNanos < ESTIMATE_AFTER_NANOS) {
+            return;
+        }
         output.status(() -> activity + ": " + Output.megabytes(sum) + " of " + Output.megabytes(Math.max(sum, total))
                 + ", about "
                 + Math.round((Clock.SYSTEM.nanos() - startNanos) / 1e9 * Math.max(0, total - sum) / Math.max(1, sum))

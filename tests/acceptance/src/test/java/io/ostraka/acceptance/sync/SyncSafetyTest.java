@@ -1,0 +1,235 @@
+package io.ostraka.acceptance.sync;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.sync.client.Bsons;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mistakes, damage and interruptions end in a clear error or a correct copy. */
+@Tag("long")
+class SyncSafetyTest {
+    private final Side source = new Side(0, ClusterSettings.DEFAULT.withShards(2));
+    private final Side target = new Side(1, ClusterSettings.DEFAULT.withShards(2));
+
+    @BeforeEach
+    void createUsers() {
+        source.run(
+                "{createIndexes: 'users', indexes: [{key: {e: 1}, name: 'e', unique: true}]}",
+                "{insert: 'users', documents: [{_id: 1, e: 1}, {_id: 2, e: 2}]}");
+    }
+
+    @AfterEach
+    void stop() {
+        source.close();
+        target.close();
+    }
+
+    private void copy(String... options) {
+        try (SyncProcess sync = source.start("", target, options)) {
+            sync.awaitFollowing();
+        }
+    }
+
+    @Test
+    void existingDataOnTheTargetIsLeftAlone() {
+        target.run("{insert: 'users', documents: [{_id: 9}]}");
+        Map<String, Object> before = target.contents();
+        assertThat(source.start("", target).exitsWith(1)).contains("shop.users already exists");
+        assertThat(target.isWritable()).isTrue();
+        assertThat(source.start("", source).exitsWith(1)).contains("same deployment");
+        copy("--exclude", "shop.us*");
+        assertThat(source.start("", target, "--exclude", "other").exitsWith(1)).contains("other --include");
+        new SyncProcess(List.of("abort", "--to", target.uri)).exitsWith(0);
+        assertThat(target.isWritable()).isTrue();
+        assertThat(target.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void verifyNamesDifferencesAndRepairRemovesThem() {
+        try (SyncProcess sync = source.start("", target);
+                MongoClient bypassing = MongoClients.create(
+                        "mongodb://127.0.0.1:" + target.cluster.port() + "/?appName=ostraka%20sync")) {
+            sync.awaitFollowing();
+            assertThat(source.start("", target).exitsWith(1)).contains("Another sync");
+            MongoCollection<BsonDocument> users =
+                    bypassing.getDatabase("shop").getCollection("users", BsonDocument.class);
+            users.deleteMany(doc());
+            users.insertMany(List.of(doc("_id", 1, "e", 1L), doc("_id", "x")));
+            assertThat(source.start("cutover", target).exitsWith(1))
+                    .contains("differs from the source")
+                    .doesNotContain("Blocked");
+            assertThat(source.start("verify", target, "--repair").exitsWith(1))
+                    .contains("{\"_id\": 1} differs", "{\"_id\": 2} is missing", "{\"_id\": \"x\"} exists only");
+            source.start("verify", target).exitsWith(0);
+        }
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void cutoverWaitsForAnOpenTransactionOrReopensTheSource() {
+        copy();
+        try (ClientSession session = source.client.startSession()) {
+            session.startTransaction();
+            source.collection("users").insertOne(session, Bsons.encode(doc("_id", 3)));
+            assertThat(source.start("cutover", target, "--max-block", "2").exitsWith(1))
+                    .contains("--max-block");
+            assertThat(source.isWritable()).isTrue();
+            assertThat(target.isWritable()).isFalse();
+            SyncProcess cutover = source.start("cutover", target);
+            cutover.awaitOutput("open transactions");
+            session.commitTransaction();
+            cutover.exitsWith(0);
+        }
+        assertThat(target.collection("users").countDocuments()).isEqualTo(3);
+    }
+
+    @Test
+    void aDecidedCutoverStaysBlockedUntilItIsRepeated() {
+        copy();
+        source.admin("{setUserWriteBlockMode: 1, global: true}");
+        target.admin(
+                "{update: 'ostraka_sync', updates: [{q: {_id: 'job'}, u: {$set: {phase: 'COMMITTED', owner: 'killed', cutover: true}}}]}");
+        assertThat(source.start("", target).exitsWith(1)).contains("decided but unfinished");
+        assertThat(new SyncProcess(List.of("abort", "--to", target.uri)).exitsWith(1))
+                .contains("unfinished");
+        assertThat(target.isWritable()).isFalse();
+        source.start("cutover", target).exitsWith(0);
+        assertThat(source.isWritable()).isFalse();
+        assertThat(target.isWritable()).isTrue();
+    }
+
+    @Test
+    void uniqueKeysCanChangeOwnersAcrossBatches() {
+        source.collection("users")
+                .insertMany(IntStream.range(3, 3_000)
+                        .mapToObj(i -> Bsons.encode(doc("_id", i, "e", i)))
+                        .toList());
+        source.collection("large").insertOne(Bsons.encode(doc("_id", 1, "n", 0, "p", "x".repeat((16 << 20) - 29))));
+        copy();
+        source.run(
+                "{update: 'users', updates: [{q: {}, u: {$mul: {e: -1}}, multi: true}, {q: {}, u: {$inc: {e: 3000}}, multi: true}]}",
+                "{update: 'large', updates: [{q: {}, u: {$inc: {n: 1}}}]}");
+        source.start("cutover", target, "--parallel", "1").exitsWith(0);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void anIdOnTwoShardsPreventsTheCutover() {
+        source.admin("{shardCollection: 'shop.twice', key: {k: 'hashed'}}");
+        source.client
+                .getDatabase("shop")
+                .runCommand(doc(
+                        "insert",
+                        "twice",
+                        "ordered",
+                        false,
+                        "documents",
+                        IntStream.range(0, 20)
+                                .mapToObj(i -> doc("_id", 1, "k", i))
+                                .toList()));
+        copy();
+        assertThat(source.start("cutover", target).exitsWith(1)).contains("several shards");
+        assertThat(source.isWritable()).isTrue();
+    }
+
+    @Test
+    void aPlanChangesTheSharding(@TempDir Path directory) throws IOException {
+        source.run("{insert: 'lines', documents: [{user: 1, sku: 5}]}");
+        String plan = Files.writeString(directory.resolve("plan.json"), """
+        {database: "shop", target: "ostraka", collections: [
+          {namespace: "shop.users", shard: true, key: {_id: 1}, globalUniqueIndexes: true, reason: "text",
+           zones: [{zone: "EU", min: {_id: 2}, max: {_id: {$maxKey: 1}}}]},
+          {namespace: "shop.lines", shard: true, key: {user: 1}, colocateWith: "shop.users", globalIndexes: [{key: {sku: 1}}]}]}
+        """).toString();
+        assertThat(source.start("", target, "--plan", plan).exitsWith(1)).contains("zone 'EU'");
+        target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
+        source.start("check", target, "--plan", plan, "--trial-port", "" + Side.port(2))
+                .exitsWith(0);
+        copy("--plan", plan);
+        source.run("{update: 'users', updates: [{q: {_id: 1}, u: {e: 7}}]}");
+        try (SyncProcess reverse = source.start("cutover", target, "--reverse")) {
+            reverse.awaitFollowing();
+            for (String name : List.of("users", "lines")) {
+                assertThat(target.collection(name).listIndexes()).anyMatch(index -> index.containsKey("global"));
+            }
+            MongoDatabase config = target.client.getDatabase("config");
+            assertThat(config.getCollection("collections")
+                            .find(doc("_id", "shop.lines"))
+                            .first())
+                    .containsKey("colocation");
+            assertThat(config.getCollection("tags").countDocuments(doc("ns", "shop.users")))
+                    .isOne();
+            target.run("{insert: 'lines', documents: [{user: 2, sku: 6}]}");
+            target.start("cutover", source).exitsWith(0);
+        }
+        assertThat(source.contents())
+                .containsEntry("lines", target.contents().get("lines"))
+                .doesNotContainKey("shop.lines key");
+    }
+
+    @Test
+    void checkListsRejectedCommands(@TempDir Path directory) throws IOException {
+        Path log = Files.write(
+                directory.resolve("mongod.log"),
+                Stream.of(
+                                "{find: 'users', filter: {e: 1}, $db: 'shop'}",
+                                "{find: 'users', filter: {$where: 'true'}}",
+                                "{mapReduce: 'users'}")
+                        .map(command -> "{msg: \"Slow query\", attr: {type: 'command', ns: 'shop.users', command: "
+                                + command + "}}")
+                        .toList());
+        assertThat(source.start("check", target, "--log", log.toString(), "--trial-port", "" + Side.port(2))
+                        .exitsWith(1))
+                .contains("Checked 3", "$where", "mapReduce", "Errors: 2");
+        assertThat(target.client.listDatabaseNames()).doesNotContain("shop");
+    }
+
+    @Test
+    void bypassingTheBlockNeedsThePrivilegeAndTheApplicationName() {
+        source.admin("{createUser: 'app', pwd: 'secret', roles: ['readWriteAnyDatabase', 'clusterMonitor']}");
+        try (EmbeddedCluster secured = EmbeddedCluster.start(
+                ClusterSettings.DEFAULT.withShards(1).withPort(Side.port(2)).withAuthentication("secret"))) {
+            String root = "mongodb://root:secret@127.0.0.1:" + secured.port();
+            String app = root.replace("root", "app");
+            try (SyncProcess sync = SyncProcess.start("", source.uri, root)) {
+                sync.awaitFollowing();
+            }
+            assertThat(SyncProcess.start("cutover", source.uri, root, "--users").exitsWith(0))
+                    .doesNotContain("secret");
+            assertThat(SyncProcess.start("check", source.uri, app, "--trial-port", "" + Side.port(3))
+                            .exitsWith(1))
+                    .contains("bypassWriteBlockingMode");
+            try (MongoClient privileged = MongoClients.create(root);
+                    MongoClient named = MongoClients.create(app + "/?appName=ostraka%20sync")) {
+                privileged.getDatabase("admin").runCommand(doc("setUserWriteBlockMode", 1, "global", true));
+                for (MongoClient client : List.of(privileged, named)) {
+                    assertThatThrownBy(() -> client.getDatabase("shop")
+                                    .getCollection("users")
+                                    .deleteMany(doc()))
+                            .hasMessageContaining("User writes blocked");
+                }
+            }
+        }
+    }
+}
