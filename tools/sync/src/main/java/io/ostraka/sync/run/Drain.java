@@ -91,10 +91,7 @@ final class Drain implements AutoCloseable {
         while (!follower.position().isAfter(last)) {
             step.run();
         }
-        List<RetryQueue.Entry> queued = sides.store().retries().page(Optional.empty());
-        if (!queued.isEmpty()) {
-            throw new SyncException("Cannot copy " + queued.getFirst() + ".");
-        }
+        requireEmptyQueue();
     }
 
     /** Makes a running {@link #finish} fail before its next write. */
@@ -117,8 +114,16 @@ final class Drain implements AutoCloseable {
         lease.check();
     }
 
-    private static void requireEqual(Verifier verifier) {
+    private void requireEmptyQueue() {
+        List<RetryQueue.Entry> waiting = sides.store().retries().page(Optional.empty());
+        if (!waiting.isEmpty()) {
+            throw new SyncException("Cannot copy " + waiting.getFirst() + ".");
+        }
+    }
+
+    private void requireEqual(Verifier verifier) {
         if (verifier.differences() > 0) {
+            requireEmptyQueue();
             throw new SyncException(
                     "The target differs from the source. 'ostraka sync verify --repair' has differing documents copied again.");
         }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -20,13 +21,19 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ChangeFeed implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofMillis(100);
+
+    /** A backlog is read in larger batches, in which repeated changes cost less. */
+    private static final Duration MAX_BACKLOG_WAIT = Duration.ofSeconds(5);
+
     private static final int BATCH_SIZE = 20_000;
 
     private final MongoChangeStreamCursor<RawBsonDocument> cursor;
+    private final Endpoint source;
     private final Scope scope;
     private Position position;
 
     public ChangeFeed(Endpoint source, Scope scope, Position start) {
+        this.source = source;
         this.scope = scope;
         position = start;
         ChangeStreamIterable<Document> stream = source.client()
@@ -44,12 +51,17 @@ public final class ChangeFeed implements AutoCloseable {
     public Changes next() {
         Changes changes = new Changes();
         long start = Clock.SYSTEM.nanos();
-        while (!changes.isFull() && (cursor.available() > 0 || Clock.SYSTEM.nanos() - start < MAX_WAIT.toNanos())) {
+        BsonTimestamp now = source.now();
+        Duration limit = MAX_WAIT;
+        while (!changes.isFull() && (cursor.available() > 0 || Clock.SYSTEM.nanos() - start < limit.toNanos())) {
             RawBsonDocument event = cursor.tryNext();
             if (event == null) {
                 break;
             }
             changes.add(event, scope);
+            if (cursor.available() == 0) {
+                limit = event.getTimestamp("clusterTime").compareTo(now) < 0 ? MAX_BACKLOG_WAIT : MAX_WAIT;
+            }
         }
         BsonDocument token = cursor.getResumeToken();
         if (token != null) {

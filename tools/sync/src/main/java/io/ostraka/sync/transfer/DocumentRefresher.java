@@ -43,6 +43,9 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
             });
         }
         inserts.flush();
+        failed.replaceAll((_, reason) -> reason.contains("index: _id_ dup key")
+                ? "an orphaned document on the target has this _id until its range is deleted; see orphanCleanupDelaySecs"
+                : reason);
         Map<DocumentId, Digest> actual = readBack(ids);
         Stream.concat(expected.keySet().stream(), actual.keySet().stream())
                 .filter(id -> !Objects.equals(expected.get(id), actual.get(id)))
