@@ -87,7 +87,7 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
                             }
                         },
                         thread);
-                if (!Workers.await(drained, maxBlock)) {
+                if (!Workers.await(drained, maxBlock.minusNanos(Clock.SYSTEM.nanos() - start))) {
                     throw new SyncException(
                             "The cutover did not finish within --max-block (" + maxBlock.toSeconds() + " s).");
                 }
