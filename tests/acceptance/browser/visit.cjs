@@ -1,8 +1,20 @@
-// Usage: node visit.cjs NAME URL [TEXT | click:TEXT ...]
+// Usage: node visit.cjs NAME URL [TEXT | click:TEXT | drag:LABEL ...]
 const assert = require("node:assert/strict");
 const { withBrowser } = require("./chromium.cjs");
 
 const [name, url, ...steps] = process.argv.slice(2).filter((argument) => argument !== "--");
+
+/** Selects the upper right quarter of the chart with a label. */
+async function drag(page, label) {
+  await page.getByText("Pause").click();
+  const plot = page.getByLabel(label).locator(".u-over");
+  await plot.hover();
+  const box = await plot.boundingBox();
+  await page.mouse.down();
+  await page.mouse.move(box.x + box.width - 1, box.y + 1, { steps: 5 });
+  await page.mouse.up();
+  await page.getByText("Resume").click();
+}
 
 withBrowser(async (browser) => {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
@@ -18,7 +30,13 @@ withBrowser(async (browser) => {
   await page.goto(url);
   try {
     for (const step of steps) {
-      if (step.startsWith("click:")) await page.getByText(step.slice("click:".length), { exact: true }).first().click();
+      if (step.startsWith("click:"))
+        await page
+          .getByText(step.slice("click:".length), { exact: true })
+          .and(page.locator("a, button"))
+          .first()
+          .click();
+      else if (step.startsWith("drag:")) await drag(page, step.slice("drag:".length));
       else await page.getByText(step).first().waitFor();
     }
   } finally {

@@ -1,6 +1,7 @@
 package io.ostraka.console;
 
 import io.ostraka.command.dispatch.LocalConnection;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ConsoleRoutes {
     private static final Set<String> COMMANDS =
-            Set.of("clusterOverview", "chunkMap", "keyHeatMap", "broadcastQueries", "shardKeyReport");
+            Set.of("clusterOverview", "clusterTraffic", "chunkMap", "keyHeatMap", "broadcastQueries", "shardKeyReport");
     private static final Pattern FILE = Pattern.compile("/([a-z-]+|uPlot(?:\\.iife)?\\.min)\\.(html|css|js|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
@@ -54,12 +56,24 @@ final class ConsoleRoutes {
                 command.put("seconds", Integer.valueOf(value));
             } else if (parameter.matches("sizes=(true|false)")) {
                 command.put("sizes", Boolean.valueOf(value));
+            } else if (parameter.matches("end=\\d{1,15}")) {
+                command.put("end", new BsonDateTime(Long.parseLong(value)));
+            } else if (parameter.matches("(min|max)=.{1,20000}")) {
+                command.put(parameter.substring(0, parameter.indexOf('=')), bound(value));
             } else if (!parameter.isEmpty()) {
                 throw ErrorCode.BAD_VALUE.because(
-                        "Invalid query parameter. Expected ns=DB.COLLECTION, seconds=NUMBER or sizes=true|false.");
+                        "Invalid query parameter. Expected ns=DB.COLLECTION, seconds=NUMBER, end=MILLISECONDS, min=JSON, max=JSON or sizes=true|false.");
             }
         }
         return command;
+    }
+
+    private static BsonDocument bound(String json) {
+        try {
+            return RawDocument.of(BsonDocument.parse(json)).toBson();
+        } catch (RuntimeException | StackOverflowError e) {
+            throw ErrorCode.BAD_VALUE.because("min and max must be Extended JSON documents");
+        }
     }
 
     private static Response file(String path) {

@@ -39,6 +39,7 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OtherRouters;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
+import io.ostraka.router.monitor.KeyRemedies;
 import io.ostraka.router.monitor.MonitorCommands;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.BroadcastMonitor;
@@ -60,7 +61,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -141,11 +141,11 @@ public final class Router implements AutoCloseable {
 
     /** Makes it; nothing is asked of the cluster before a client does. */
     public Router(Parts parts) {
-        this(parts, _ -> List.of());
+        this(parts, (_, _) -> List.of());
     }
 
     /** Adds commands from higher modules, which may call the router's own through its dispatcher. */
-    public Router(Parts parts, Function<Supplier<Dispatcher>, List<Command<?>>> extraCommands) {
+    public Router(Parts parts, BiFunction<Supplier<Dispatcher>, KeyRemedies, List<Command<?>>> extraCommands) {
         RouterTime time = new RouterTime(parts.clock());
         client = new ClusterClient(new ClusterClient.Parts(
                 parts.transport(), parts.key(), time, parts.clock(), parts.ids(), parts.clientLimits()));
@@ -168,8 +168,10 @@ public final class Router implements AutoCloseable {
         ClusterConcerns concerns = new ClusterConcerns(services);
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
-        commands.addAll(new MonitorCommands(services, client, parts.process().host()).all());
-        commands.addAll(extraCommands.apply(this::dispatcher));
+        MonitorCommands monitor =
+                new MonitorCommands(services, client, parts.process().host(), this::dispatcher);
+        commands.addAll(monitor.all());
+        commands.addAll(extraCommands.apply(this::dispatcher, monitor.remedies()));
         AccessControl access = parts.access()
                 .apply(
                         new ProcessState(this::commands, services.cursors(), operations),
@@ -197,6 +199,7 @@ public final class Router implements AutoCloseable {
         dispatcher.obey(settings);
         parts.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
+        dispatcher.timeWith(monitor.traffic());
         dispatcher.tellStateBy(() -> common.topology().versionOfError(true));
         server = new WireServer(new WireServer.Parts(
                 parts.testCommands() ? failPoints.before(dispatcher::run, dispatcher.table()) : dispatcher::run,
@@ -208,6 +211,7 @@ public final class Router implements AutoCloseable {
                 parts.serverLimits()));
         server.everySecond(ends::expire);
         server.everySecond(analyzer::flush);
+        server.everySecond(monitor.traffic()::tick);
     }
 
     private BsonTimestamp snapshotTime(Operation operation) {

@@ -36,7 +36,7 @@ public final class RouterProcess implements AutoCloseable {
                             settings.limits().server(),
                             settings.limits().client(),
                             spill),
-                    dispatcher -> List.of(new ShardKeyReportCommand(dispatcher)));
+                    (dispatcher, remedies) -> List.of(new ShardKeyReportCommand(dispatcher, remedies)));
         } catch (RuntimeException e) {
             ports.close();
             throw e;

@@ -52,6 +52,7 @@ public final class Main {
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
+                   ostraka bench lab-database [N]       the lab plans N collections in a 1 GB heap
                    ostraka bench lab-file [MB]          the lab streams a large file in a 1 GB heap
                    ostraka bench sampling [PAIRS]       the cost of query sampling and key sampling
                    ostraka bench micro [JMH OPTION ...] JMH over the hot parts; -l lists them
@@ -91,6 +92,7 @@ public final class Main {
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));
+            case "lab-database" -> LabBench.database(rest.length == 0 ? 30 : Integer.parseInt(rest[0]));
             case "lab-file" -> LabBench.largeFile(rest.length == 0 ? 10_240 : Integer.parseInt(rest[0]));
             case "sampling" -> SamplingBench.run(Arrays.asList(rest));
             default -> System.out.print(HELP);

@@ -80,6 +80,7 @@ public final class Dispatcher {
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
     private volatile CommandObserver observer = CommandObserver.NONE;
+    private volatile CommandObserver.Timer timer = (_, _, _, _) -> {};
     private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
 
     /** Creates a dispatcher without default concerns. */
@@ -129,6 +130,10 @@ public final class Dispatcher {
 
     public void observeWith(CommandObserver commands) {
         observer = commands;
+    }
+
+    public void timeWith(CommandObserver.Timer commands) {
+        timer = commands;
     }
 
     /** Signs the cluster times sent to clients, and accepts only signed ones from them. */
@@ -384,7 +389,7 @@ public final class Dispatcher {
             WriteBlock.check(rules, command, operation);
             RawDocument answer = operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
             reply = Optional.of(answer);
-            if (!operation.client().ofCluster()) {
+            if (!operation.client().ofCluster() && !operation.isAnalysis()) {
                 observer.succeeded(command.name(), namespace, fields);
             }
             return answer;
@@ -402,6 +407,7 @@ public final class Dispatcher {
             }
             long took = clock.nanos() - operation.startedNanos();
             operation.examined().finished(took);
+            timer.finished(operation, namespace, fields, took);
             if (!access.awaitsLogin(operation.client())) {
                 slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
             }

@@ -56,6 +56,8 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> BROADCAST_QUERIES =
             CommandSpec.of("broadcastQueries", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CHUNK_MAP = CommandSpec.of("chunkMap", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CLUSTER_TRAFFIC =
+            CommandSpec.of("clusterTraffic", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CLUSTER_OVERVIEW =
             CommandSpec.of("clusterOverview", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> KEY_HEAT_MAP = CommandSpec.of("keyHeatMap", admin("inprog", CONTROL));

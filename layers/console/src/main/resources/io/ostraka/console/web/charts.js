@@ -1,7 +1,9 @@
-import { element, muted, number, range, row, shardColor, shardName, styled, time } from "./view.js";
+import { duration, element, muted, number, range, row, shardColor, shardName, styled, time } from "./view.js";
 
 const OWNER_STRIP_WIDTH = 8;
 const KEY_AXIS_WIDTH = 128;
+const MIN_DRAG_PIXELS = 4;
+const MIN_SECONDS = 10;
 const theme = (name) => getComputedStyle(document.body).getPropertyValue(name).trim();
 
 /** Owns a uPlot chart while it is in the document, and fits it to its width. */
@@ -88,13 +90,24 @@ function drawCells({ ctx, bbox }, ranges, edges, cells, color) {
 export const peak = (map, kind) => Math.max(0, ...map[kind].perSecond.flat());
 
 /** Draws the reads or writes of a keyHeatMap reply. Maps that are compared share one maximum. */
-export function heatMap(map, kind, maximum = peak(map, kind)) {
+export function heatMap(map, kind, { maximum = peak(map, kind), onZoom } = {}) {
   if (peak(map, kind) === 0) return muted(`No ${kind} were sampled in this period.`);
   const cells = map[kind].perSecond;
   const edges = rowEdges(map.ranges);
   const rowAt = (height) => edges.findLastIndex((edge) => edge <= height);
   const stops = theme("--heat").split(/\s+/);
-  const hint = "Key ranges over time. Point at a cell for details.";
+  const hint = `Key ranges over time. Point at a cell for details${onZoom ? "; drag to zoom" : ""}.`;
+  const zoom = ({ select: { left, top, width, height }, over }) => {
+    if (width < MIN_DRAG_PIXELS || height < MIN_DRAG_PIXELS) return;
+    const millis = (x) => map.start + (x / over.clientWidth) * (map.end - map.start);
+    const keys = (y) => map.ranges[Math.min(map.ranges.length - 1, Math.max(0, rowAt(1 - y / over.clientHeight)))];
+    onZoom({
+      seconds: Math.max(MIN_SECONDS, Math.floor((millis(left + width) - millis(left)) / 1000)),
+      end: Math.round(millis(left + width)),
+      min: keys(top + height).minJson,
+      max: keys(top).maxJson,
+    });
+  };
   const readout = element("div.muted.readout", hint);
   const describe = ({ cursor, over }) => {
     const line = rowAt(1 - cursor.top / over.clientHeight);
@@ -108,7 +121,7 @@ export function heatMap(map, kind, maximum = peak(map, kind)) {
   const options = {
     height: 220,
     padding: [8, 24, 0, 0],
-    cursor: { drag: { x: false }, points: { show: false } },
+    cursor: { drag: { x: Boolean(onZoom), y: Boolean(onZoom), uni: 12, setScale: false }, points: { show: false } },
     scales: { y: { range: [0, 1] } },
     series: [{}, { paths: () => null, points: { show: false } }],
     axes: [
@@ -123,6 +136,7 @@ export function heatMap(map, kind, maximum = peak(map, kind)) {
     hooks: {
       draw: [(plot) => drawCells(plot, map.ranges, edges, cells, (rate) => heatColor(stops, rate / maximum))],
       setCursor: [describe],
+      setSelect: onZoom ? [zoom] : [],
     },
   };
   return [
@@ -143,25 +157,43 @@ export function heatMap(map, kind, maximum = peak(map, kind)) {
   ];
 }
 
-/** Draws one line per shard. */
-export function shardRates(map, kind) {
-  const shards = map[kind].byShard;
-  const times = shards[0].perSecond.map((_, i, all) => map.start + ((i + 0.5) * (map.end - map.start)) / all.length);
+export const perSecond = (rate) => `${number(rate)}/s`;
+export const micros = (value) => duration(value / 1e6);
+
+/** Draws series of the form {values, stroke, dash} over a period. A stroke may name a color of the theme. */
+export function lines(label, { start, end }, series, format, axisWidth = 64) {
+  if (!series.some(({ values }) => values.some(Boolean))) return muted("Nothing ran in this period.");
+  const times = series[0].values.map((_, i, all) => start + ((i + 0.5) * (end - start)) / all.length);
+  const isolated = (values) =>
+    [...values.keys()].filter((i) => [i - 1, i + 1].every((j) => typeof values[j] !== "number"));
   const options = {
     height: 120,
     padding: [8, 24, 0, 0],
     cursor: { show: false },
-    scales: { x: { range: [map.start, map.end] }, y: { range: (_plot, _min, max) => [0, max * 1.1] } },
-    series: [{}, ...shards.map(({ shard }) => ({ stroke: shardColor(shard), width: 2, points: { show: false } }))],
+    scales: { x: { range: [start, end] }, y: { range: (_plot, _min, max) => [0, (max || 1) * 1.1] } },
+    series: [
+      {},
+      ...series.map(({ values, stroke, dash }) => ({
+        stroke: theme(stroke) || stroke,
+        dash,
+        width: 2,
+        points: { show: false, filter: isolated(values) },
+      })),
+    ],
     axes: [
       timeAxis(),
       axis({
-        size: KEY_AXIS_WIDTH,
+        size: axisWidth,
         space: 20,
         grid: { stroke: theme("--line"), width: 1 },
-        values: (_, ticks) => ticks.map((tick) => `${number(tick)}/s`),
+        values: (_, ticks) => ticks.map(format),
       }),
     ],
   };
-  return chart(`Rate of ${kind} by shard`, options, [times, ...shards.map(({ perSecond }) => perSecond)]);
+  return chart(label, options, [times, ...series.map(({ values }) => values)]);
+}
+
+export function shardRates(map, kind) {
+  const series = map[kind].byShard.map((part) => ({ values: part.perSecond, stroke: shardColor(part.shard) }));
+  return lines(`Rate of ${kind} by shard`, map, series, perSecond, KEY_AXIS_WIDTH);
 }

@@ -1,18 +1,17 @@
 import { heatMap, shardRates } from "./charts.js";
 import { broadcastsCard, decisionsCard, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { Panel, run } from "./panel.js";
+import { reportContent } from "./report.js";
 import {
-  badge,
   button,
   bytes,
   card,
-  command,
   count,
   element,
   keyPattern,
   muted,
-  number,
   percent,
+  periodSelect,
   push,
   range,
   row,
@@ -22,9 +21,7 @@ import {
   table,
 } from "./view.js";
 
-const PERIODS = { 60: "Last minute", 300: "Last 5 minutes", 900: "Last 15 minutes", 3600: "Last hour" };
 const CHUNK_REFRESH_MILLIS = 15000;
-const MAX_CANDIDATES = 8;
 
 function chunkCard(map) {
   const block = (part, style, title) =>
@@ -86,12 +83,12 @@ function chunkCard(map) {
   );
 }
 
-function heatCards(map) {
+function heatCards(map, onZoom) {
   const side = (title, kind) =>
     card(
       title,
       map[kind].documents > 0 && `about ${count(map[kind].documents, "document")}`,
-      heatMap(map, kind),
+      heatMap(map, kind, { onZoom }),
       map[kind].documents > 0 && [
         shardRates(map, kind),
         table(
@@ -101,40 +98,6 @@ function heatCards(map) {
       ],
     );
   return [samplingNote(map), element("div.grid.wide", side("Writes", "writes"), side("Reads", "reads"))];
-}
-
-function reportContent(report) {
-  const rows = report.candidates
-    .filter((candidate, rank) => rank < MAX_CANDIDATES || candidate.current)
-    .map((candidate) => [
-      row(keyPattern(candidate.key), candidate.current && badge("current", "muted")),
-      number(candidate.score),
-      percent(candidate.hottestInsertShare),
-      percent(candidate.targeting?.singleShardShare),
-      percent(candidate.jumbo.dataShare),
-      row(candidate.problems.map((problem) => badge(problem, "warning"))),
-    ]);
-  return [
-    muted(
-      `${count(report.documents.sampled, "document")} and ${count(report.queries.sampled, "query sample")}, projected to ${bytes(report.projectedBytes)} on ${report.shards} shards`,
-    ),
-    table(["Key", "Score", "Inserts on busiest shard", "Targeted queries", "Jumbo data", "Problems"], rows),
-    element(
-      "div",
-      report.recommendation.map((sentence) => element("p", sentence)),
-    ),
-    rows.length > 0 && command(report.candidates[0].commands.join("\n")),
-    element(
-      "div",
-      report.notes.map((note) => element("p.muted", note)),
-    ),
-    report.queries.total === 0 && [
-      muted("To rank keys by your queries too, sample them first:"),
-      command(
-        `db.adminCommand({configureQueryAnalyzer: ${JSON.stringify(report.collection)}, mode: "full", samplesPerSecond: 10})`,
-      ),
-    ],
-  ];
 }
 
 /** Creates a button that is disabled while its action runs. */
@@ -156,12 +119,25 @@ export function collectionPage(ns) {
     "Report",
   ].map((title) => new Panel(title));
   const decisions = new Panel();
-  const period = element(
-    "select",
-    Object.entries(PERIODS).map(([seconds, text]) => new Option(text, seconds)),
-  );
-  const showHeat = () => heat.show(run("keyHeatMap", { ns, seconds: period.value }), heatCards);
-  Object.assign(period, { ariaLabel: "Period", onchange: showHeat });
+  const zooms = [];
+  const period = periodSelect(() => {
+    zooms.length = 0;
+    showHeat();
+  });
+  const zoomOut = button("Zoom out", () => {
+    zooms.pop();
+    showHeat();
+  });
+  const zoomIn = (selection) => {
+    zooms.push(selection);
+    showHeat();
+  };
+  function showHeat() {
+    zoomOut.hidden = zooms.length === 0;
+    return heat.show(run("keyHeatMap", { ns, seconds: period.value, ...zooms.at(-1) }), (map) =>
+      heatCards(map, zoomIn),
+    );
+  }
   let chunksDue = 0;
   const showChunks = (options, keepMillis) => {
     chunksDue = Date.now() + keepMillis;
@@ -171,7 +147,11 @@ export function collectionPage(ns) {
     nodes: [
       findings.node,
       chunks.node,
-      row(period, push(action("Measure chunk sizes", () => showChunks({ sizes: true }, 8 * CHUNK_REFRESH_MILLIS)))),
+      row(
+        period,
+        zoomOut,
+        push(action("Measure chunk sizes", () => showChunks({ sizes: true }, 8 * CHUNK_REFRESH_MILLIS))),
+      ),
       heat.node,
       decisions.node,
       broadcasts.node,

@@ -1,9 +1,11 @@
 import { heatMap, peak } from "./charts.js";
 import { broadcastsCard, decisionsCard, isCritical, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { Panel, run } from "./panel.js";
+import { shapesCard, trafficCards } from "./traffic.js";
 import {
   badge,
   bar,
+  bytes,
   card,
   collectionLink,
   command,
@@ -15,6 +17,7 @@ import {
   muted,
   number,
   percent,
+  periodSelect,
   push,
   row,
   shardColor,
@@ -32,6 +35,23 @@ const allMembers = (cluster) => [
 ];
 const tile = (label, value, note, tone = "") =>
   element("div.card", muted(label), element(`strong.${tone}`, value), muted(note));
+
+// A file system can reserve space for other users. Earlier releases do not report that.
+const available = (member) => member.diskAvailableBytes ?? member.diskTotalBytes - member.diskUsedBytes;
+const diskShare = (member) => member.diskUsedBytes / (member.diskUsedBytes + available(member));
+const writableBytes = (member) => Math.max(0, available(member) - (member.diskReserveBytes ?? 0));
+
+function diskTile(members) {
+  const [fullest] = members.filter((member) => member.diskTotalBytes > 0).sort((a, b) => diskShare(b) - diskShare(a));
+  if (!fullest) return tile("Fullest disk", "–", "unknown");
+  const tone = diskShare(fullest) > 0.85 ? "warning" : "";
+  return tile(
+    "Fullest disk",
+    percent(diskShare(fullest)),
+    `${bytes(writableBytes(fullest))} left for writes`,
+    writableBytes(fullest) === 0 ? "critical" : tone,
+  );
+}
 
 function tiles(cluster) {
   const { shards, problems, movements } = cluster;
@@ -54,6 +74,7 @@ function tiles(cluster) {
       total ? busiest.shard : "–",
       total ? `${percent(load(busiest) / total)} of load; ${percent(1 / shards.length)} is even` : "no sampled load",
     ),
+    diskTile(members),
     tile(
       "Moving",
       movements.length ? count(movements.length, "operation") : "Nothing",
@@ -72,7 +93,14 @@ function memberRow(member, previous) {
     seconds > 0 && push(muted(`${number(Math.max(0, member.requests - before.requests) / seconds)} requests/s`)),
   );
   line.title = member.error ?? `Version ${member.version}, up for ${duration(member.uptimeMillis / 1000)}`;
-  return line;
+  return [
+    line,
+    member.diskTotalBytes > 0 &&
+      row(
+        bar([[diskShare(member), "var(--other)"]]),
+        muted(`disk ${bytes(member.diskUsedBytes)} used, ${bytes(available(member))} free`),
+      ),
+  ];
 }
 
 function topology(cluster, previous) {
@@ -140,12 +168,12 @@ function collectionsCard({ collections }) {
   );
 }
 
-function loadBusiest({ collections = [] }) {
+function loadBusiest({ collections = [] }, seconds) {
   const names = collections
     .filter(load)
     .slice(0, 3)
     .map(({ ns }) => ns);
-  return Promise.all(names.sort().map((ns) => run("keyHeatMap", { ns })));
+  return Promise.all(names.sort().map((ns) => run("keyHeatMap", { ns, seconds })));
 }
 
 function busiestCards(maps) {
@@ -154,9 +182,9 @@ function busiestCards(maps) {
   return (
     maps.length > 0 &&
     element(
-      "div.grid.wide",
+      "div.grid.maps",
       maps.map((map) =>
-        card(collectionLink(map.ns), [`${kind} by `, keyPattern(map.key)], heatMap(map, kind, maximum)),
+        card(collectionLink(map.ns), [`${kind} by `, keyPattern(map.key)], heatMap(map, kind, { maximum })),
       ),
     )
   );
@@ -168,9 +196,13 @@ export function overviewPage() {
   const details = new Panel();
   const broadcasts = new Panel("Broadcast queries");
   let previous = new Map();
-  return {
-    nodes: [summary, heat, details, broadcasts].map(({ node }) => node),
+  const charts = new Panel("Traffic");
+  const shapes = new Panel();
+  const period = periodSelect(() => page.refresh());
+  const page = {
+    nodes: [summary.node, row(period), ...[charts, heat, details, shapes, broadcasts].map(({ node }) => node)],
     refresh() {
+      const traffic = run("clusterTraffic", { seconds: period.value });
       const overview = run("clusterOverview");
       return Promise.all([
         summary.show(overview, (cluster) => [
@@ -187,9 +219,15 @@ export function overviewPage() {
           previous = new Map(allMembers(cluster).map((member) => [member.host, member]));
           return content;
         }),
-        heat.show(overview.then(loadBusiest), busiestCards),
-        broadcasts.show(run("broadcastQueries"), ({ shapes }) => broadcastsCard(shapes)),
+        charts.show(traffic, trafficCards),
+        shapes.show(traffic, (reply) => shapesCard(reply.shapes)),
+        heat.show(
+          overview.then((cluster) => loadBusiest(cluster, period.value)),
+          busiestCards,
+        ),
+        broadcasts.show(run("broadcastQueries"), (reply) => broadcastsCard(reply.shapes)),
       ]);
     },
   };
+  return page;
 }

@@ -34,7 +34,9 @@ export class Panel {
           element("p", error.message),
         ),
     );
-    if (request === this.#latest) this.#replace(element("div", content).children);
+    // Redrawing a chart would end a drag on it.
+    if (request === this.#latest && !this.node.querySelector("ostraka-chart:active"))
+      this.#replace(element("div", content).children);
   }
 
   /** Keeps scroll positions and the keyboard focus. */

@@ -97,3 +97,16 @@ export function command(text) {
   });
   return element("div.command", code, copy);
 }
+
+export function periodSelect(onchange) {
+  const periods = {
+    60: "minute",
+    300: "5 minutes",
+    900: "15 minutes",
+    3600: "hour",
+    21600: "6 hours",
+    86400: "24 hours",
+  };
+  const options = Object.entries(periods).map(([seconds, text]) => new Option(`Last ${text}`, seconds));
+  return Object.assign(element("select", options), { ariaLabel: "Period", onchange });
+}

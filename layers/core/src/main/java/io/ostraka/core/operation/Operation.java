@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.bson.BsonString;
 
 /**
  * A running command with its client, deadline, session and concerns. Thread-safe: only its kill signal, write flag and
@@ -184,6 +185,9 @@ public final class Operation {
                 deadline.clock().nanos());
     }
 
+    /** The comment with which shard key analysis marks its reads. */
+    public static final String ANALYSIS_COMMENT = "ostraka.analysis";
+
     private final long id;
     private final Client client;
     private final String command;
@@ -336,6 +340,12 @@ public final class Operation {
     /** Whether this is a statement of a multi-document transaction, or its end. */
     public boolean isInTransaction() {
         return options.transaction() != InTransaction.NO;
+    }
+
+    /** Whether this read belongs to shard key analysis, so that workload statistics omit it. */
+    public boolean isAnalysis() {
+        return options.comment().orElse(null) instanceof BsonString comment
+                && comment.getValue().equals(ANALYSIS_COMMENT);
     }
 
     public Client client() {

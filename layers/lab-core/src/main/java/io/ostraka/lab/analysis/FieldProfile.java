@@ -1,5 +1,6 @@
 package io.ostraka.lab.analysis;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.lab.model.Sample;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -72,7 +74,10 @@ final class FieldProfile {
         BsonValue value = field.value();
         present++;
         bytes += field.valueSize();
-        valueHashes.add(value.hashCode());
+        // The hash codes of consecutive binary values collide.
+        CRC32C hash = new CRC32C();
+        hash.update(new RawBuilder().element(field).build().toByteArray());
+        valueHashes.add((int) hash.getValue());
         kinds.merge(ValueKind.of(value), 1, Integer::sum);
         fractions +=
                 value.isDecimal128() || (value.isDouble() && value.asDouble().getValue() % 1 != 0) ? 1 : 0;
@@ -91,7 +96,7 @@ final class FieldProfile {
     }
 
     boolean is(ValueKind kind) {
-        return share(kind) >= 0.99;
+        return share(kind) >= 0.95;
     }
 
     double share(ValueKind kind) {

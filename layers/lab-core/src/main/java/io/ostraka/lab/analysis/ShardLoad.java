@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 public record ShardLoad(int shards, double insertShare, double hotInserts, double scatterGather, double hotQueries) {
     private static final double MIN_LOGGED_SHARE = 0.05;
     private static final double MIN_ASSUMED_SHARE = 0.2;
+    private static final double ROUNDING = 1e-9;
 
     /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */
     static ShardLoad of(Growth growth, QueryRouting.Tally queries, Dataset data, int shards) {
@@ -29,7 +30,8 @@ public record ShardLoad(int shards, double insertShare, double hotInserts, doubl
         }
         double mean = queries.meanShards() / shards;
         double skew = excess(queries.busiestReach(), mean, queries.count(), shards);
-        double assumed = inserts > mean - even + skew ? 1 - MIN_ASSUMED_SHARE : MIN_ASSUMED_SHARE;
+        double assumed =
+                inserts > 0 && inserts + ROUNDING > mean - even + skew ? 1 - MIN_ASSUMED_SHARE : MIN_ASSUMED_SHARE;
         double share = data.inserts() == 0
                 ? assumed
                 : Math.clamp(

@@ -9,6 +9,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
@@ -21,12 +22,15 @@ import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.report.JsonReport;
+import io.ostraka.router.monitor.KeyRemedies;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -44,50 +48,83 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
     private static final long TIMEOUT_MILLIS = 120_000;
 
     private final Supplier<Dispatcher> dispatcher;
-    private final Semaphore running = new Semaphore(1);
+    private final KeyRemedies remedies;
+    private final AtomicReference<CompletableFuture<?>> running =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-    public ShardKeyReportCommand(Supplier<Dispatcher> dispatcher) {
+    public ShardKeyReportCommand(Supplier<Dispatcher> dispatcher, KeyRemedies remedies) {
         super(DiagnosticSpecs.SHARD_KEY_REPORT.withParser(fields -> Namespace.parse(fields.ownString())));
         this.dispatcher = dispatcher;
+        this.remedies = remedies;
     }
 
     @Override
     public RawDocument run(Namespace namespace, Operation operation) {
-        if (!running.tryAcquire()) {
-            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Another shardKeyReport is running on this router. Retry when it has finished.");
-        }
+        Operation limited = operation.task(name(), operation.deadline().atMost(TIMEOUT_MILLIS));
+        CompletableFuture<RawDocument> report = new CompletableFuture<>();
+        awaitTurn(report, limited);
         try {
-            Reader reader = new Reader(
-                    new LocalConnection(dispatcher.get(), operation.client()),
-                    namespace,
-                    operation.task(name(), operation.deadline().atMost(TIMEOUT_MILLIS)));
-            return RawDocument.of(BsonDocument.parse(JsonReport.render(reader.analyze(), List.of())));
-        } catch (LabException e) {
-            throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "Cannot analyze '%s': %s", namespace, String.valueOf(e.getMessage()));
-        } finally {
-            running.release();
+            Reader reader = new Reader(new LocalConnection(dispatcher.get(), operation.client()), namespace, limited);
+            Dataset data = reader.dataset();
+            Scenario scenario = reader.scenario(data);
+            // The system preempts a platform thread, whereas a virtual one would hold a carrier that requests need.
+            var _ = report.completeAsync(
+                    () -> analyze(data, scenario, limited),
+                    Thread.ofPlatform().name("shard-key-report").daemon()::start);
+        } catch (RuntimeException | Error e) {
+            report.completeExceptionally(
+                    e instanceof LabException
+                            ? ErrorCode.ILLEGAL_OPERATION.because(
+                                    "Cannot analyze '%s': %s", namespace, String.valueOf(e.getMessage()))
+                            : e);
+        }
+        return limited.await(report);
+    }
+
+    /** Runs one report at a time, which bounds their memory and CPU use. */
+    private void awaitTurn(CompletableFuture<?> report, Operation operation) {
+        while (true) {
+            CompletableFuture<?> previous = Objects.requireNonNull(running.get());
+            if (operation.waitFor(previous, operation.deadline().nanosLeft())
+                    && running.compareAndSet(previous, report)) {
+                return;
+            }
         }
     }
 
+    /** Pauses after each key for as long as it took, so that the analysis uses at most half of one core. */
+    private RawDocument analyze(Dataset data, Scenario scenario, Operation operation) {
+        Clock clock = operation.deadline().clock();
+        AtomicLong resumed = new AtomicLong(clock.nanos());
+        Analysis analysis =
+                Analysis.run(data, scenario, new Analysis.Options(List.of(), true, Optional.empty(), 1), (_, _, _) -> {
+                    operation.checkNotCanceled();
+                    clock.pause(clock.nanos() - resumed.get());
+                    resumed.set(clock.nanos());
+                });
+        BsonDocument report = BsonDocument.parse(JsonReport.render(analysis, List.of()));
+        data.collection()
+                .currentKey()
+                .ifPresent(key -> remedies.remember(
+                        operation.client().user(), data.collection().namespace(), key, report));
+        return RawDocument.of(report);
+    }
+
     private record Reader(LocalConnection connection, Namespace namespace, Operation operation) {
-        Analysis analyze() {
+        Dataset dataset() {
             Diagnostics diagnostics = new Diagnostics(_ -> {});
-            Dataset data = diagnostics.dataset(metadata(), documents(), queries(diagnostics));
+            return diagnostics.dataset(metadata(), documents(), queries(diagnostics));
+        }
+
+        Scenario scenario(Dataset data) {
             int shards =
                     Math.max(2, all("config", new Document("find", "shards")).size());
-            Scenario scenario = new Scenario(
+            return new Scenario(
                     shards,
                     Math.max(MIN_PROJECTED_BYTES, data.sample().collectionBytes()),
                     ShardingSettings.DEFAULT_CHUNK_BYTES,
                     Optional.empty(),
                     Product.OSTRAKA);
-            return Analysis.run(
-                    data,
-                    scenario,
-                    new Analysis.Options(List.of(), true, Optional.empty(), 1),
-                    (_, _, _) -> operation.checkAlive());
         }
 
         private CollectionInfo metadata() {
@@ -163,7 +200,10 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
             AtomicLong bytes = new AtomicLong();
             connection.scan(
                     database,
-                    command.append("maxTimeMS", Math.max(1, operation.deadline().nanosLeft() / 1_000_000)),
+                    command.append("comment", Operation.ANALYSIS_COMMENT)
+                            .append(
+                                    "maxTimeMS",
+                                    Math.max(1, operation.deadline().nanosLeft() / 1_000_000)),
                     document -> {
                         operation.checkAlive();
                         consumer.accept(document);

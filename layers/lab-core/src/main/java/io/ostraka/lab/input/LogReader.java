@@ -1,5 +1,6 @@
 package io.ostraka.lab.input;
 
+import io.ostraka.core.operation.Operation;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -165,6 +166,9 @@ public final class LogReader {
     }
 
     private void addCommand(String name, String loggedNamespace, BsonDocument command, boolean truncated) {
+        if (new BsonString(Operation.ANALYSIS_COMMENT).equals(command.get("comment"))) {
+            return;
+        }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
         String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
         if (name.equals("bulkWrite")) {

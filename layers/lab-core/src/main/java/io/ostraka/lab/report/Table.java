@@ -43,7 +43,7 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                 .toList();
     }
 
-    /** Selects the chosen key, the current one, and the best keys that differ in their first field or their problems. */
+    /** Selects the chosen key, the current one, and the best keys that differ in  their problems. */
     static List<Candidate> contrasting(Analysis analysis, Candidate chosen) {
         Set<List<Object>> seen = new HashSet<>();
         List<Candidate> all = analysis.candidates().isEmpty() ? analysis.blocked() : analysis.candidates();
@@ -53,7 +53,7 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
                         all.stream())
                 .flatMap(Function.identity())
                 .filter(each -> seen.add(List.of(
-                        each.key().fields().getFirst(),
+                        analysis.data().collection().isShardedBy(each.key()),
                         each.problems().stream().map(Candidate.Cost::name).collect(Collectors.toSet()))))
                 .limit(CONTRASTED_KEYS)
                 .toList();

@@ -7,11 +7,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The past hour's samples. Older windows keep fewer keys, and the oldest are dropped at the size limit. Thread-safe. */
+/** Recent samples. Older windows keep fewer keys, and the oldest go to an archive or are dropped. Thread-safe. */
 @NullMarked
 final class KeyHistory {
     static final long MAX_BYTES = 16 << 20;
@@ -44,13 +45,16 @@ final class KeyHistory {
     private long detailedBytes;
     private long thinnedBytes;
     private final long retainedMillis;
+    private final Optional<KeyArchive> archive;
 
     KeyHistory() {
-        this(RETAINED_MILLIS);
+        retainedMillis = RETAINED_MILLIS;
+        archive = Optional.of(new KeyArchive());
     }
 
     KeyHistory(long retainedMillis) {
         this.retainedMillis = retainedMillis;
+        archive = Optional.empty();
     }
 
     static RawDocument pack(List<RawDocument> keys) {
@@ -77,12 +81,17 @@ final class KeyHistory {
         while (!thinned.isEmpty()
                 && (thinnedBytes > MAX_BYTES / 2
                         || nowMillis - thinned.getFirst().endMillis() > retainedMillis)) {
-            thinnedBytes -= thinned.remove().bytes();
+            Window oldest = thinned.remove();
+            thinnedBytes -= oldest.bytes();
+            archive.ifPresent(older -> older.add(oldest));
         }
+        archive.ifPresent(older -> older.expire(nowMillis));
     }
 
     synchronized List<Window> since(long millis) {
-        return Stream.concat(thinned.stream(), detailed.stream())
+        return Stream.concat(
+                        archive.stream().flatMap(KeyArchive::windows),
+                        Stream.concat(thinned.stream(), detailed.stream()))
                 .filter(window -> window.endMillis() > millis)
                 .toList();
     }

@@ -11,6 +11,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.ReadableCollection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class KeySampler {
     private static final Logger LOG = LoggerFactory.getLogger(KeySampler.class);
+    /** A sampler that is never enabled. */
+    public static final KeySampler DISABLED = new KeySampler();
+
     static final int MAX_COLLECTIONS = 512;
 
     /** Every second tick ends a window, even if it comes early. */
@@ -217,25 +221,29 @@ public final class KeySampler {
                     long now = clock.nanos() / 1_000_000;
                     RawBuilder reply = new RawBuilder().put("enabled", enabled).openArray("windows");
                     int index = 0;
-                    for (KeyHistory.Window window : history.since(now - request.millis())) {
-                        if (request.collection()
-                                .map(window.collection()::equals)
-                                .orElse(true)) {
-                            reply.openDocument(Integer.toString(index++))
-                                    .put("uuid", new BsonBinary(window.collection()))
-                                    .put("write", window.write())
-                                    .put("startAge", now - window.startMillis())
-                                    .put("endAge", now - window.endMillis())
-                                    .put("count", window.count())
-                                    .openArray("keys");
-                            int position = 0;
-                            for (RawDocument key : window.firstKeys(request.maxKeys())) {
-                                reply.put(Integer.toString(position++), key);
-                            }
-                            reply.close().close();
+                    for (KeyHistory.Window window : select(request, now)) {
+                        reply.openDocument(Integer.toString(index++))
+                                .put("uuid", new BsonBinary(window.collection()))
+                                .put("write", window.write())
+                                .put("startAge", now - window.startMillis())
+                                .put("endAge", now - window.endMillis())
+                                .put("count", window.count())
+                                .openArray("keys");
+                        int position = 0;
+                        for (RawDocument key : window.firstKeys(request.maxKeys())) {
+                            reply.put(Integer.toString(position++), key);
                         }
+                        reply.close().close();
                     }
                     return reply.close().build();
                 });
+    }
+
+    private List<KeyHistory.Window> select(KeySamplesRequest request, long now) {
+        List<KeyHistory.Window> windows = history.since(now - request.millis()).stream()
+                .filter(window -> window.startMillis() < now - request.skipMillis()
+                        && request.collection().map(window.collection()::equals).orElse(true))
+                .toList();
+        return request.stepMillis() <= 0 ? windows : KeyArchive.merge(windows, request.stepMillis(), request.maxKeys());
     }
 }

@@ -34,6 +34,7 @@ public final class View implements AutoCloseable {
     private final Learned learned;
     private final Map<Namespace, ShownCollection> shown;
     private final Runnable closing;
+    private volatile boolean sampled = true;
 
     View(ReadView store, AppliedState state, Learned learned, Map<Namespace, ShownCollection> shown, Runnable closing) {
         this.learned = learned;
@@ -209,7 +210,12 @@ public final class View implements AutoCloseable {
     }
 
     KeySampler.Reader sampler(ReadableCollection collection) {
-        return learned.keys().reader(collection);
+        return (sampled ? learned.keys() : KeySampler.DISABLED).reader(collection);
+    }
+
+    /** Keeps the reads of this snapshot out of the heat map and the balancer's load. */
+    public void excludeFromSampling() {
+        sampled = false;
     }
 
     BlockCache blocks() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -42,7 +43,7 @@ class KeySamplingTest {
 
     @Test
     void historyThinsAndDropsOldWindows() {
-        KeyHistory history = new KeyHistory();
+        KeyHistory history = new KeyHistory(3_600_000);
         RawDocument keys = KeyHistory.pack(
                 IntStream.range(0, 200).mapToObj(KeySamplingTest::key).toList());
         for (int time = 0; time < 50_000; time++) {
@@ -55,6 +56,28 @@ class KeySamplingTest {
         assertThat(windows.getFirst().count()).isEqualTo(1_000);
         assertThat(windows.getLast().firstKeys(200)).hasSize(200);
         history.expire(4_000_000);
+        assertThat(history.since(0)).isEmpty();
+    }
+
+    @Test
+    void aDayOfSamplesKeepsItsCountsAndKeysWithinTheLimit() {
+        KeyHistory history = new KeyHistory();
+        long day = 86_400_000;
+        for (long time = 0; time < day; time += 120_000) {
+            RawDocument keys = KeyHistory.pack(Collections.nCopies(8, key(time < day / 4 ? 1 : 2)));
+            for (int collection = 0; collection < 60; collection++) {
+                history.add(new KeyHistory.Window(new UUID(0, collection), true, time, time + 2_000, 100, keys));
+            }
+        }
+        List<KeyHistory.Window> windows = history.since(0);
+        assertThat(windows.stream().mapToLong(KeyHistory.Window::bytes).sum()).isLessThan(KeyArchive.MAX_BYTES);
+        assertThat(KeyArchive.merge(windows, day, 100)).hasSize(60).allSatisfy(whole -> {
+            assertThat(whole.count()).isEqualTo(72_000);
+            assertThat(whole.firstKeys(100))
+                    .filteredOn(key -> key.get("k").asInt32().getValue() == 1)
+                    .hasSizeBetween(22, 28);
+        });
+        history.expire(3 * day);
         assertThat(history.since(0)).isEmpty();
     }
 }

@@ -140,8 +140,16 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                                 .orElse(pipeline)
                                 .stages()));
                 RawDocument forShards = command.openDocument("cursor").close().build();
+                Optional<String> whyBroadcast = target.whyBroadcast()
+                        .or(() -> new JoinBroadcasts(services, namespace.database(), operation)
+                                .firstReason(request.pipeline(), request.collation()));
                 return replies.aggregate(
-                        target, split, ask(routing, target, forShards, verbosity, operation), sent, operation);
+                        target,
+                        whyBroadcast,
+                        split,
+                        ask(routing, target, forShards, verbosity, operation),
+                        sent,
+                        operation);
             };
             if (!pipeline.readsOthers()) {
                 return explain.apply(

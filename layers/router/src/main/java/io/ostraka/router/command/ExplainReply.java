@@ -120,6 +120,7 @@ final class ExplainReply {
 
     RawDocument aggregate(
             Target target,
+            Optional<String> whyBroadcast,
             Optional<Pipeline.Split> split,
             List<RawDocument> answers,
             RawDocument sent,
@@ -136,7 +137,7 @@ final class ExplainReply {
             reply.remove("mergeType");
         }
         reply.putAll(target.explanation());
-        target.whyBroadcast().ifPresent(why -> reply.append("whyBroadcast", new BsonString(why)));
+        whyBroadcast.ifPresent(why -> reply.append("whyBroadcast", new BsonString(why)));
         BsonDocument shards = new BsonDocument();
         Iterator<ShardId> names = target.shards().iterator();
         for (RawDocument answer : answers) {

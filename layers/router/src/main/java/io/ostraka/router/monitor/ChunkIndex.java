@@ -44,9 +44,13 @@ final class ChunkIndex {
 
     /** Returns the first position of each of at most {@code limit} equal groups, followed by the number of chunks. */
     List<Integer> groups(int limit) {
-        int count = Math.min(limit, chunks.size());
+        return groups(0, chunks.size(), limit);
+    }
+
+    static List<Integer> groups(int from, int to, int limit) {
+        int count = Math.min(limit, to - from);
         return IntStream.rangeClosed(0, count)
-                .mapToObj(group -> (int) ((long) group * chunks.size() / count))
+                .mapToObj(group -> from + (int) ((long) group * (to - from) / count))
                 .toList();
     }
 

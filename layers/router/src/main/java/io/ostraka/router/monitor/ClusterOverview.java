@@ -7,6 +7,7 @@ import static io.ostraka.router.monitor.Replies.text;
 
 import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,16 +29,19 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ClusterOverview {
     private static final long LOAD_MILLIS = 10_000;
+    private static final long LIGHT_LOAD_MILLIS = 60_000;
     private static final int MAX_DIAGNOSED = 5;
     private static final int MAX_COLLECTIONS = 1_000;
 
     private final ClusterProbe probe;
+    private final KeyRemedies remedies;
     private final List<Document> problems = new ArrayList<>();
     private final Document reply = new Document("problems", problems);
     private final Map<ShardId, Document> shards = new TreeMap<>();
     private final Map<ShardId, ReplicaSetHealth> health = new TreeMap<>();
 
-    ClusterOverview(ClusterProbe probe) {
+    ClusterOverview(ClusterProbe probe, KeyRemedies remedies) {
+        this.remedies = remedies;
         this.probe = probe;
     }
 
@@ -144,19 +148,22 @@ final class ClusterOverview {
             Namespace namespace = Namespace.parse(text(collection.metadata(), "_id"));
             BsonDocument key = section(collection.metadata(), "key");
             KeySamples load = collection.load();
-            if (complete && collections.size() < MAX_DIAGNOSED && HotSpots.needsDiagnosis(load, key, ids)) {
-                HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS)
-                        .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
+            if (complete && collections.size() < MAX_DIAGNOSED) {
+                diagnose(namespace, collection, ids);
             }
             long jumboChunks = Replies.number(jumbo, namespace.toString());
             if (jumboChunks > 0) {
-                problems.add(problem(
+                Document found = problem(
                                 "jumboChunks",
                                 namespace + " has " + jumboChunks
                                         + (jumboChunks == 1 ? " jumbo chunk" : " jumbo chunks"),
-                                "One key value holds more than the chunk size, so its chunk cannot be split or balanced. Extend the key.",
+                                "One key value holds more than the chunk size, so its chunk cannot be split or balanced.",
                                 HotSpots.refineCommand(namespace, key))
-                        .append("ns", namespace.toString()));
+                        .append("ns", namespace.toString());
+                problems.add(
+                        collections.size() < MAX_DIAGNOSED
+                                ? remedies.complete(found, probe.table(namespace), probe)
+                                : found);
             }
             collections.add(addRates(new Document("ns", namespace.toString()).append("key", key), load)
                     .append(
@@ -169,5 +176,27 @@ final class ClusterOverview {
                                     .toList()));
         }
         reply.append("collections", collections);
+    }
+
+    private void diagnose(Namespace namespace, CollectionLoad collection, List<ShardId> ids) {
+        BsonDocument key = section(collection.metadata(), "key");
+        KeySamples counts = collection.load();
+        // A few writes per second show a hot shard only over a longer time.
+        if (!HotSpots.needsDiagnosis(counts, key, ids) && HotSpots.hasLightWrites(counts)) {
+            counts = KeySamples.collect(
+                            probe,
+                            ids,
+                            Optional.of(collection.metadata().getBinary("uuid").asUuid()),
+                            LIGHT_LOAD_MILLIS,
+                            0)
+                    .ofKind(true);
+        }
+        if (HotSpots.needsDiagnosis(counts, key, ids)) {
+            RoutingTable table = probe.table(namespace);
+            HotSpots.diagnose(probe, table, ids, counts.end() - counts.start())
+                    .map(found ->
+                            found.getString("code").equals("hotRange") ? found : remedies.complete(found, table, probe))
+                    .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
+        }
     }
 }

@@ -2,9 +2,14 @@ package io.ostraka.router.monitor;
 
 import static io.ostraka.router.monitor.Replies.range;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -19,6 +24,8 @@ import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.Document;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.NullMarked;
 
 /** Builds the reply of {@code keyHeatMap}: documents per second by key range and time. Single use. */
@@ -28,8 +35,26 @@ final class HeatMap {
     private static final int MAX_COLUMNS = 60;
     private static final int KEY_BUDGET = 40_000;
     private static final int HOTTEST = 5;
+    private static final JsonWriterSettings EXACT =
+            JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+
+    /** A period, and optionally its end and a range of keys. */
+    record Request(
+            Namespace namespace, long seconds, long endMillis, Optional<RawDocument> min, Optional<RawDocument> max) {
+        static Request parse(Fields fields) {
+            return new Request(
+                    Namespace.parse(fields.ownString()),
+                    MonitorCommands.seconds("keyHeatMap", fields),
+                    fields.value("end").map(end -> end.asDateTime().getValue()).orElse(Long.MAX_VALUE),
+                    fields.document("min"),
+                    fields.document("max"));
+        }
+    }
 
     private final ClusterProbe probe;
+    private final BsonDocument lowest;
+    private final BsonDocument highest;
+    private final KeyRange selected;
     private final ChunkIndex index;
     private final List<ShardId> shards;
     private final KeySamples samples;
@@ -38,17 +63,34 @@ final class HeatMap {
     private final List<Document> rows = new ArrayList<>();
     private final List<byte[]> rowBounds = new ArrayList<>();
 
-    HeatMap(ClusterProbe probe, RoutingTable table, long seconds) {
+    HeatMap(ClusterProbe probe, RoutingTable table, Request request) {
+        long seconds = request.seconds;
+        ShardKey key = table.key();
+        lowest = request.min.map(RawDocument::toBson).orElse(key.lowestBound());
+        highest = request.max.map(RawDocument::toBson).orElse(key.highestBound());
+        if (!Stream.of(lowest, highest)
+                        .allMatch(bound -> List.copyOf(bound.keySet()).equals(key.fields()))
+                || Arrays.compareUnsigned(key.encodeBound(lowest), key.encodeBound(highest)) >= 0) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "keyHeatMap: min and max must have the fields of the shard key %s, and min must be less than max",
+                    key);
+        }
+        selected = new KeyRange(key.encodeBound(lowest), key.encodeBound(highest));
         this.probe = probe;
         index = new ChunkIndex(table);
         shards = probe.shards();
-        samples = KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), seconds * 1_000, KEY_BUDGET);
+        KeySamples all = KeySamples.collect(
+                probe, shards, Optional.of(table.head().uuid()), seconds * 1_000, KEY_BUDGET, request.endMillis);
+        samples = request.min.isEmpty() && request.max.isEmpty() ? all : all.within(key, selected);
         accesses = samples.accesses(table.key());
         columns = (int) Math.min(MAX_COLUMNS, seconds * 1_000 / KeySamples.WINDOW_MILLIS);
     }
 
     Document build() {
-        List<Integer> starts = index.groups(MAX_ROWS);
+        int first = index.positionOf(selected.min());
+        int last = index.positionOf(selected.max());
+        int end = Arrays.equals(index.chunks.get(last).range().min(), selected.max()) ? last : last + 1;
+        List<Integer> starts = ChunkIndex.groups(first, end, MAX_ROWS);
         Set<Integer> shown = new HashSet<>(starts);
         var hottestReads = hottestChunks(false);
         var hottestWrites = hottestChunks(true);
@@ -56,16 +98,17 @@ final class HeatMap {
                 .forEach(chunk -> shown.addAll(List.of(chunk.getKey(), chunk.getKey() + 1)));
         IntFunction<BsonDocument> bound = index.fetchBounds(shown, probe);
         NavigableMap<byte[], BsonDocument> distinct = new TreeMap<>(Arrays::compareUnsigned);
-        int parts = MAX_ROWS / index.chunks.size();
+        int parts = MAX_ROWS / (end - first);
         if (parts > 1) {
             accesses.forEach(access -> distinct.put(access.key().bytes(), access.value()));
+            distinct.remove(selected.min());
         }
         for (int i = 0; i + 1 < starts.size(); i++) {
             KeyRange keys = index.chunks.get(starts.get(i)).range();
             addRows(
                     starts.get(i),
                     starts.get(i + 1),
-                    bound,
+                    position -> position == first ? lowest : position == end ? highest : bound.apply(position),
                     List.copyOf(distinct.subMap(keys.min(), false, keys.max(), false)
                             .values()),
                     parts);
@@ -88,6 +131,8 @@ final class HeatMap {
             BsonDocument max = part == parts ? bound.apply(to) : sampled.get(part * sampled.size() / parts);
             rowBounds.add(index.table.key().encodeBound(min));
             rows.add(range(min, max)
+                    .append("minJson", min.toJson(EXACT))
+                    .append("maxJson", max.toJson(EXACT))
                     .append("chunks", (double) (to - from) / parts)
                     .append("shards", List.copyOf(index.owners(from, to).keySet())));
             min = max;

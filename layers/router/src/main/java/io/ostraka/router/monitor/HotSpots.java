@@ -25,20 +25,30 @@ import org.jspecify.annotations.NullMarked;
 /** Finds a collection whose reads or writes concentrate on one shard, and explains why. */
 @NullMarked
 final class HotSpots {
-    private static final double MIN_PER_SECOND = 20;
+    private static final double MIN_READS_PER_SECOND = 20;
+    private static final double MIN_WRITES = 30;
+    private static final double STANDARD_ERRORS = 4;
     private static final int KEY_BUDGET = 5_000;
     private static final int MIN_PERIODS = 3;
     private static final long MIN_DURATION_MILLIS = 7_000;
 
     private HotSpots() {}
 
-    /** Returns the shard with at least twice its even share of the load, or 80% of it. */
+    /** Returns the shard with at least twice its even share of the load, or 80% of it, if that is beyond chance. */
     private static Optional<ShardId> hotShard(KeySamples load, List<ShardId> shards) {
 
-        double threshold = load.count() * Math.min(0.8, 2.0 / shards.size());
+        double even = load.count() / shards.size();
+        double threshold = Math.max(
+                Math.min(0.8 * load.count(), 2 * even),
+                even + STANDARD_ERRORS * Math.sqrt(Math.max(4, even * (1 - 1.0 / shards.size()))));
         return shards.stream()
                 .max(Comparator.comparingDouble(shard -> load.ofShard(shard).count()))
                 .filter(shard -> load.ofShard(shard).count() >= threshold);
+    }
+
+    static boolean hasLightWrites(KeySamples counts) {
+        double writes = counts.ofKind(true).count();
+        return writes > 0 && writes < 2 * MIN_WRITES;
     }
 
     /** Decides from the counts alone whether a diagnosis, which fetches and sorts keys, could find anything. */
@@ -75,11 +85,9 @@ final class HotSpots {
                 return Optional.of(problem(
                         "monotonicKey",
                         title,
-                        "The values of '" + field
-                                + "' are monotonic, so writes go to one chunk. Hashing spreads them, but broadcasts range queries. The shard key report compares other keys.",
-                        adminCommand(new Document(
-                                        "reshardCollection", table.namespace().toString())
-                                .append("key", new Document(field, "hashed")))));
+                        "The values of '" + field + "' are monotonic, so writes go to one chunk.",
+                        adminCommand(
+                                new Document("shardKeyReport", table.namespace().toString()))));
             }
             List<KeySamples.Access> onHot = accesses.stream()
                     .filter(access ->
@@ -195,6 +203,8 @@ final class HotSpots {
     /** A short burst is no hot spot, and does not show whether the keys are monotonic. */
     private static boolean isSustained(KeySamples load) {
         var starts = load.windows().stream().mapToLong(KeySamples.Window::start).summaryStatistics();
-        return load.perSecond() >= MIN_PER_SECOND && starts.getMax() - starts.getMin() > MIN_DURATION_MILLIS;
+        return (load.ofKind(true).count() >= MIN_WRITES || load.perSecond() >= MIN_READS_PER_SECOND)
+                && starts.getCount() >= MIN_PERIODS
+                && starts.getMax() - starts.getMin() > MIN_DURATION_MILLIS;
     }
 }

@@ -6,6 +6,7 @@ import static io.ostraka.router.monitor.Replies.number;
 
 import io.ostraka.command.request.cluster.KeySamplesRequest;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
     /** Members report only finished windows, so the period ends this long before the present. */
     private static final long DELAY_MILLIS = 2_200;
 
+    private static final long MAX_UNMERGED_MILLIS = 3_600_000;
+    private static final int MERGED_WINDOWS = 120;
+
     /** One member's reads or writes of a collection. Each key stands for an equal share of {@code count}. */
     record Window(
             ShardId shard, UUID collection, boolean write, long start, long end, long count, List<BsonDocument> keys) {
@@ -46,10 +50,25 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
     /** Collects about {@code keyBudget} keys at most, but at least one per window unless the budget is 0. */
     static KeySamples collect(
             ClusterProbe probe, List<ShardId> shards, Optional<UUID> collection, long millis, int keyBudget) {
+        return collect(probe, shards, collection, millis, keyBudget, Long.MAX_VALUE);
+    }
+
+    /** Collects a period that ends at {@code latestEnd}, or at the last finished window if that is earlier. */
+    static KeySamples collect(
+            ClusterProbe probe,
+            List<ShardId> shards,
+            Optional<UUID> collection,
+            long millis,
+            int keyBudget,
+            long latestEnd) {
         long now = probe.services.clock().wallMillis();
-        long end = (now - DELAY_MILLIS) / WINDOW_MILLIS * WINDOW_MILLIS;
-        int maxKeys = (int) Math.ceilDiv(keyBudget, Math.max(1, 2L * shards.size() * millis / WINDOW_MILLIS));
-        Document request = new KeySamplesRequest(collection, now - end + millis, maxKeys).toDocument();
+        long end = Math.clamp(latestEnd, 0, now - DELAY_MILLIS) / WINDOW_MILLIS * WINDOW_MILLIS;
+        long step = millis > MAX_UNMERGED_MILLIS || latestEnd < now - DELAY_MILLIS
+                ? Math.max(WINDOW_MILLIS, millis / MERGED_WINDOWS)
+                : 0;
+        int maxKeys =
+                (int) Math.ceilDiv(keyBudget, Math.max(1, 2L * shards.size() * millis / Math.max(step, WINDOW_MILLIS)));
+        Document request = new KeySamplesRequest(collection, now - end + millis, maxKeys, now - end, step).toDocument();
         List<Map.Entry<ShardId, String>> members = shards.stream()
                 .flatMap(shard -> probe.hosts(shard).stream().map(host -> Map.entry(shard, host)))
                 .toList();
@@ -79,6 +98,28 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
 
     KeySamples filter(Predicate<Window> condition) {
         return new KeySamples(start, end, windows.stream().filter(condition).toList(), unsampled);
+    }
+
+    /** Keeps the keys of a range, and the part of each count that they stand for. */
+    KeySamples within(ShardKey key, KeyRange range) {
+        List<Window> kept = new ArrayList<>();
+        for (Window window : windows) {
+            List<BsonDocument> keys = window.keys.stream()
+                    .filter(value ->
+                            List.copyOf(value.keySet()).equals(key.fields()) && range.contains(key.encodeBound(value)))
+                    .toList();
+            if (!keys.isEmpty()) {
+                kept.add(new Window(
+                        window.shard,
+                        window.collection,
+                        window.write,
+                        window.start,
+                        window.end,
+                        Math.round((double) window.count * keys.size() / window.keys.size()),
+                        keys));
+            }
+        }
+        return new KeySamples(start, end, kept, unsampled);
     }
 
     KeySamples ofKind(boolean write) {

@@ -7,6 +7,7 @@ import static io.ostraka.router.monitor.Replies.text;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.error.CommandException;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -29,14 +31,14 @@ import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** Implements {@code clusterOverview}, {@code chunkMap}, {@code keyHeatMap} and {@code broadcastQueries}. */
+/** Implements {@code clusterOverview}, {@code clusterTraffic}, {@code chunkMap}, {@code keyHeatMap} and {@code broadcastQueries}. */
 @NullMarked
 public final class MonitorCommands {
     private static final int MAX_ATTEMPTS = 5;
     private static final int MAX_SHAPES = 50;
     private static final long MIN_SECONDS = 10;
     private static final long DEFAULT_SECONDS = 60;
-    private static final long MAX_SECONDS = 3_600;
+    private static final long MAX_SECONDS = 86_400;
 
     private record ChunkMapRequest(Namespace namespace, Optional<Boolean> sizes) {
         static ChunkMapRequest parse(Fields fields) {
@@ -45,40 +47,53 @@ public final class MonitorCommands {
         }
     }
 
-    private record HeatMapRequest(Namespace namespace, long seconds) {
-        static HeatMapRequest parse(Fields fields) {
-            long seconds = fields.wholeNumber("seconds", DEFAULT_SECONDS);
-            if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
-                throw ErrorCode.BAD_VALUE.because(
-                        "keyHeatMap: seconds must be from %d to %d, not %d", MIN_SECONDS, MAX_SECONDS, seconds);
-            }
-            return new HeatMapRequest(Namespace.parse(fields.ownString()), seconds);
-        }
-    }
-
     private final ClusterServices services;
     private final ClusterClient client;
     private final String host;
+    private final TrafficRecorder traffic;
+    private final KeyRemedies remedies;
 
-    public MonitorCommands(ClusterServices services, ClusterClient client, String host) {
+    public MonitorCommands(
+            ClusterServices services, ClusterClient client, String host, Supplier<Dispatcher> dispatcher) {
+        traffic = new TrafficRecorder(services.clock());
+        remedies = new KeyRemedies(dispatcher, services.clock());
         this.services = services;
         this.client = client;
         this.host = host;
     }
 
+    public KeyRemedies remedies() {
+        return remedies;
+    }
+
+    public TrafficRecorder traffic() {
+        return traffic;
+    }
+
+    static long seconds(String command, Fields fields) {
+        long seconds = fields.wholeNumber("seconds", DEFAULT_SECONDS);
+        if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "%s: seconds must be from %d to %d, not %d", command, MIN_SECONDS, MAX_SECONDS, seconds);
+        }
+        return seconds;
+    }
+
     public List<Command<?>> all() {
         return List.of(
                 command(
+                        DiagnosticSpecs.CLUSTER_TRAFFIC.withParser(ClusterTraffic::parse),
+                        (request, probe) -> request.build(traffic, probe, host)),
+                command(
                         DiagnosticSpecs.CLUSTER_OVERVIEW.withParser(Fields::own),
-                        (_, probe) -> new ClusterOverview(probe).build(host)),
+                        (_, probe) -> new ClusterOverview(probe, remedies).build(host)),
                 command(
                         DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
                         (request, probe) ->
                                 new ChunkMap(probe, probe.table(request.namespace())).build(request.sizes())),
                 command(
-                        DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMapRequest::parse),
-                        (request, probe) ->
-                                new HeatMap(probe, probe.table(request.namespace()), request.seconds()).build()),
+                        DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMap.Request::parse),
+                        (request, probe) -> new HeatMap(probe, probe.table(request.namespace()), request).build()),
                 command(
                         DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
                         this::broadcasts));
@@ -117,7 +132,7 @@ public final class MonitorCommands {
                 .forEach(reply -> reply.ifPresent(found -> shapes.addAll(list(found, "shapes"))));
         Map<String, BsonDocument> collections = probe.shardedCollections().stream()
                 .collect(Collectors.toMap(stored -> text(stored, "_id"), stored -> stored));
-        Map<List<String>, BsonDocument> merged = new HashMap<>();
+        List<BsonDocument> current = new ArrayList<>();
         for (BsonDocument shape : shapes) {
             BsonDocument collection = collections.get(text(shape, "ns"));
             // Shapes from before a change of the shard key no longer apply.
@@ -131,18 +146,23 @@ public final class MonitorCommands {
                         .append(
                                 "remedyCommand",
                                 new BsonString(adminCommand(new Document("shardKeyReport", text(shape, "ns")))));
-                merged.merge(
-                        List.of(text(shape, "ns"), text(shape, "command"), text(shape, "filter")),
-                        shape,
-                        MonitorCommands::sum);
+                current.add(shape);
             }
         }
-        return new Document(
-                "shapes",
-                merged.values().stream()
-                        .sorted(Comparator.comparingLong(shape -> -number(shape, "totalMicros")))
-                        .limit(MAX_SHAPES)
-                        .toList());
+        return new Document("shapes", costliest(current));
+    }
+
+    /** Adds up equal shapes, and returns those that took the most time. */
+    static List<BsonDocument> costliest(List<BsonDocument> shapes) {
+        Map<List<String>, BsonDocument> merged = new HashMap<>();
+        shapes.forEach(shape -> merged.merge(
+                List.of(text(shape, "ns"), text(shape, "command"), text(shape, "filter")),
+                shape,
+                MonitorCommands::sum));
+        return merged.values().stream()
+                .sorted(Comparator.comparingLong(shape -> -number(shape, "totalMicros")))
+                .limit(MAX_SHAPES)
+                .toList();
     }
 
     private static BsonDocument sum(BsonDocument first, BsonDocument second) {

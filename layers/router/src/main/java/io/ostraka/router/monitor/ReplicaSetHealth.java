@@ -52,6 +52,9 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
             primaryWriteMillis.ifPresent(latest ->
                     member.append("lagSeconds", Math.max(0, latest - lastWrite(repl)) / 1_000));
         }
+        for (String name : List.of("diskUsedBytes", "diskTotalBytes", "diskAvailableBytes", "diskReserveBytes")) {
+            Optional.ofNullable(section(status, "rocksdb").get(name)).ifPresent(bytes -> member.append(name, bytes));
+        }
         BsonDocument latencies = section(status, "opLatencies");
         return member.append("state", state)
                 .append("uptimeMillis", number(status, "uptimeMillis"))

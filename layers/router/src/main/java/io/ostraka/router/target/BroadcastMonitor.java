@@ -39,6 +39,9 @@ public final class BroadcastMonitor {
     /** Targets a query that is about to run, as opposed to one that is only explained. */
     public Target target(Routing routing, Filter filter, Optional<RawDocument> collation, Operation operation) {
         Target target = Targeter.of(routing, filter, collation);
+        if (operation.isAnalysis()) {
+            return target;
+        }
         if (target.whyUntargeted().isPresent()
                 && Targeter.globalIndex(routing, filter, collation).isPresent()) {
             return new Target(target.shards(), Optional.empty());

@@ -152,7 +152,7 @@ public final class Targeter {
                     + ": only equality and $in can target shards; range conditions cannot";
         }
         return "the filter has no condition on '" + first + "', the first field of shard key " + key
-                + "; add an equality, $in or range on it";
+                + (key.isHashed(0) ? "; add an equality or $in on it" : "; add an equality, $in or range on it");
     }
 
     static List<IndexField> fields(ShardKey key) {

@@ -176,12 +176,13 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** The disk of a folder, in bytes, with all that others have there. */
-    public record Disk(long usedBytes, long totalBytes) {}
+    public record Disk(long usedBytes, long totalBytes, long availableBytes) {}
 
     public Disk disk() {
         try {
             FileStore store = Files.getFileStore(path);
-            return new Disk(store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace());
+            return new Disk(
+                    store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace(), store.getUsableSpace());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

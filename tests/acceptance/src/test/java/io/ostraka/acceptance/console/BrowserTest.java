@@ -36,7 +36,17 @@ class BrowserTest {
             String url = demo.readyLine().replaceFirst(".* ", "");
 
             visit("tenant", url, "click:demo.accounts", "Balancer decisions", "pays off in");
-            visit("demo", url, "are monotonic", "1 problem", "find {deviceId: ?}", "Point at a cell");
+            visit(
+                    "demo",
+                    url,
+                    "are monotonic",
+                    "1 problem",
+                    "find {deviceId: ?}",
+                    "Point at a cell",
+                    "ranks {\"deviceId",
+                    "left for writes",
+                    "Costliest query shapes");
+            visit("zoom", url, "click:demo.events_by_time", "drag to zoom", "drag:Heat map of writes", "Zoom out");
             visit(
                     "report",
                     url,

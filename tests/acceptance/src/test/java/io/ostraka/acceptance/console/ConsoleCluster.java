@@ -75,7 +75,9 @@ final class ConsoleCluster implements AutoCloseable {
         await(() -> {
             workload.run();
             return found.addAll(overview("problems").stream()
-                    .filter(problem -> code.equals(problem.get("code")) && namespace.equals(problem.get("ns", "")))
+                    .filter(problem -> code.equals(problem.get("code"))
+                            && !problem.getString("detail").endsWith("being compared.")
+                            && namespace.equals(problem.get("ns", "")))
                     .toList());
         });
         return found.getFirst();

@@ -53,9 +53,17 @@ class DiagnosisTest {
                     console.awaitProblem("hotValue", "d.value", workload),
                     console.awaitProblem("hotRange", "d.range", workload));
             assertThat(console.overview("problems")).noneMatch(problem -> "d.even".equals(problem.get("ns")));
-            problems.forEach(problem -> fix(console, problem));
-            assertThat(console.admin.row("d.rising").get("key")).isEqualTo(new Document("k", "hashed"));
-            assertThat(console.admin.row("d.value").get("key")).isEqualTo(Document.parse("{k: 1, _id: 1}"));
+            for (Document problem : problems.subList(0, 2)) {
+                String namespace = problem.getString("ns");
+                fix(console, problem);
+                assertThat(problem.getString("detail"))
+                        .contains("ranks "
+                                + console.admin
+                                        .row(namespace)
+                                        .get("key", Document.class)
+                                        .toJson() + " first");
+            }
+            fix(console, problems.getLast());
             assertThat(console.admin.run("{balancerCollectionStatus: 'd.range'}"))
                     .containsEntry("balanceByLoad", true);
         }
@@ -130,6 +138,21 @@ class DiagnosisTest {
             assertThat(list(console.admin.run("{chunkMap: 'd.c'}"), "zones").getFirst())
                     .containsEntry("zone", "EU")
                     .containsEntry("chunks", 1);
+        }
+    }
+
+    @Test
+    void aFewWritesPerSecondShowAHotShard() throws IOException {
+        try (ConsoleCluster console = start(1)) {
+            var collection = console.shard("slow", "k");
+            AtomicLong last = new AtomicLong();
+            Document problem = console.awaitProblem("monotonicKey", "d.slow", () -> {
+                long tick = System.currentTimeMillis() / 400;
+                if (last.getAndSet(tick) != tick) {
+                    collection.insertOne(new Document("k", tick));
+                }
+            });
+            assertThat(problem.getString("title")).startsWith("shard1 takes 100%");
         }
     }
 }

@@ -65,6 +65,8 @@ class MonitorCommandsTest {
         collection.deleteMany(Document.parse("{'k.a': {$lt: 10}}"));
         var read = console.shard("read", "k.a");
         read.insertMany(inserted);
+        console.admin.run("{shardKeyReport: 'd.read'}"); // Its reads must not count.
+
         assertThat(read.find().into(new ArrayList<>())).hasSize(20);
         assertThat(read.find(Document.parse("{'k.a': {$gte: 115}}"))
                         .projection(new Document("n", 1))
@@ -91,6 +93,18 @@ class MonitorCommandsTest {
                 .map(chunk -> format(
                         "%s %s %s %.2f", chunk.get("from"), chunk.get("to"), chunk.get("shard"), chunk.get("share")))
                 .containsExactly("100 MaxKey shard1 0.75", "MinKey 20 shard0 0.25");
+
+        Document zoomed =
+                console.admin.run("{keyHeatMap: 'd.heat', seconds: 86400, min: {'k.a': 110}, max: {'k.a': 115}}");
+        assertThat(zoomed.get("writes", Document.class)).containsEntry("documents", 10L);
+        assertThat(list(zoomed, "ranges").getFirst()).containsEntry("from", "110");
+        assertThat(list(zoomed, "ranges").getLast()).containsEntry("to", "115");
+        assertThat(console.admin
+                        .run(format("{keyHeatMap: 'd.heat', end: {$date: %d}}", settled - 3_600_000))
+                        .get("writes", Document.class))
+                .containsEntry("documents", 0L);
+        assertThat(console.admin.refusal("{keyHeatMap: 'd.heat', min: {other: 1}}"))
+                .isEqualTo(2);
     }
 
     @Test
@@ -134,6 +148,7 @@ class MonitorCommandsTest {
         collection.find(new Document("n", 2)).first();
         collection.find(new Document("k", 2)).first();
         collection.deleteMany(Document.parse("{n: {$in: [1, 2, 3]}}"));
+        console.admin.run("{shardKeyReport: 'd.wide'}");
         Supplier<List<Document>> shapes = () -> list(console.admin.run("{broadcastQueries: 1}"), "shapes").stream()
                 .filter(shape -> shape.get("ns").equals("d.wide"))
                 .toList();
@@ -143,6 +158,10 @@ class MonitorCommandsTest {
                         && shape.getString("cause").contains("no condition on 'k'"))
                 .map(shape -> shape.get("count") + " " + shape.get("command") + " " + shape.get("filter"))
                 .containsExactlyInAnyOrder("2 find {n: ?}", "1 delete {n: {$in: [?]}}");
+        assertThat(list(console.admin.run("{clusterTraffic: 1}"), "shapes"))
+                .filteredOn(shape -> shape.get("ns").equals("d.wide"))
+                .map(shape -> shape.get("count") + " " + shape.get("command") + " " + shape.get("filter"))
+                .containsExactlyInAnyOrder("1 insert ", "2 find {n: ?}", "1 find {k: ?}", "1 delete {n: {$in: ?}}");
         console.admin.run("{reshardCollection: 'd.wide', key: {n: 'hashed'}}");
         assertThat(shapes.get()).isEmpty();
     }
@@ -166,7 +185,7 @@ class MonitorCommandsTest {
                 "{chunkMap: 'd.none'}|118",
                 "{keyHeatMap: 'none.none'}|118",
                 "{keyHeatMap: 'd.c', seconds: 9}|2",
-                "{keyHeatMap: 'd.c', seconds: 3601}|2",
+                "{keyHeatMap: 'd.c', seconds: 86401}|2",
                 "{clusterOverview: 1, x: 1}|40415",
                 "{shardKeyReport: 'd.none'}|26",
                 "{shardKeyReport: 'd'}|73"
@@ -216,5 +235,20 @@ class MonitorCommandsTest {
                         .distinct())
                 .containsAll(Stream.concat(declared, alerted).toList())
                 .contains("ostraka_jvm_memory_used_bytes");
+    }
+
+    @Test
+    void explainReportsABroadcastJoin() {
+        var local = console.shard("local", "k");
+        console.admin.run("{shardCollection: 'd.foreign', key: {e: 'hashed'}}");
+        Function<String, Document> explain = field -> local.aggregate(List.of(
+                        Document.parse("{$match: {k: 1}}"),
+                        Document.parse("{$lookup: {from: 'foreign', localField: 'n', as: 'j', foreignField: '" + field
+                                + "'}}")))
+                .explain();
+        assertThat(explain.apply("x").getString("whyBroadcast"))
+                .startsWith("in the $lookup from 'foreign'")
+                .endsWith("add an equality or $in on it");
+        assertThat(explain.apply("e")).doesNotContainKey("whyBroadcast");
     }
 }

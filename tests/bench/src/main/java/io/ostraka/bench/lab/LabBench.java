@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -62,31 +63,12 @@ public final class LabBench {
                 IntStream.range(0, queries)
                         .mapToObj(i -> query(i, documents, random))
                         .toList());
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx1g",
-                "-XX:+UseSerialGC",
-                "-XX:+UseCompactObjectHeaders",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LabCommand.class.getName(),
-                "--json",
-                "--shards=8",
-                "--size=500GB",
-                "--documents=" + documentFile,
-                "--queries=" + queryFile));
+        List<String> command = new ArrayList<>(List.of("--documents=" + documentFile, "--queries=" + queryFile));
         keys.forEach(key -> command.add("--key=" + key));
 
         long start = System.nanoTime();
-        Process lab = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String output = new String(lab.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (lab.waitFor() != 0) {
-            throw new IllegalStateException("the lab exited with code " + lab.exitValue());
-        }
+        Document report = lab(command);
         double seconds = (System.nanoTime() - start) / 1e9;
-        Document report = Document.parse(output);
         List<Document> ranked = report.getList("candidates", Document.class);
         if (ranked.size() != keys.size()
                 || total(report, "documents") != documents
@@ -102,6 +84,66 @@ public final class LabBench {
                 queries,
                 seconds,
                 ranked.getFirst().get("key", Document.class).toJson());
+    }
+
+    /** Plans a database whose collections have 50,000 documents and 5,000 queries each, and are joined in threes. */
+    public static void database(int collections) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("ostraka-database");
+        directory.toFile().deleteOnExit();
+        SplittableRandom random = new SplittableRandom(1);
+        List<String> log = new ArrayList<>();
+        for (int collection = 0; collection < collections; collection++) {
+            String name = "c" + collection;
+            Files.writeString(
+                            directory.resolve(name + ".json"),
+                            IntStream.range(0, 50_000)
+                                    .mapToObj(i -> document(i, 300, random))
+                                    .collect(Collectors.joining()))
+                    .toFile()
+                    .deleteOnExit();
+            for (int i = 0; i < 5_000; i++) {
+                log.add(
+                        collection % 3 > 0 && i % 7 == 0
+                                ? "{aggregate: 'c" + (collection - 1) + "', pipeline: [{$match: {projectId: "
+                                        + random.nextInt(PROJECTS) + "}}, {$lookup: {from: '" + name
+                                        + "', localField: 'projectId', foreignField: 'projectId', as: 'j'}}]}"
+                                : query(i, 50_000, random).replace("events", name));
+            }
+        }
+        Path logFile = Files.write(directory.resolve("queries.log"), log);
+        logFile.toFile().deleteOnExit();
+        long start = System.nanoTime();
+        List<Document> planned = lab(List.of("--database=app", "--dump=" + directory, "--queries=" + logFile))
+                .getList("collections", Document.class);
+        System.out.printf(
+                Locale.ROOT,
+                "%d collections, %d sharded, 1 GB heap: %.1f s%n",
+                planned.size(),
+                planned.stream().filter(each -> each.getBoolean("shard")).count(),
+                (System.nanoTime() - start) / 1e9);
+    }
+
+    private static Document lab(List<String> arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx1g",
+                "-XX:+UseSerialGC",
+                "-XX:+UseCompactObjectHeaders",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LabCommand.class.getName(),
+                "--json",
+                "--shards=8",
+                "--size=500GB"));
+        command.addAll(arguments);
+        Process lab = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String output = new String(lab.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (lab.waitFor() != 0) {
+            throw new IllegalStateException("the lab exited with code " + lab.exitValue());
+        }
+        return Document.parse(output);
     }
 
     private static long total(Document report, String section) {

@@ -7,7 +7,9 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.EstimatedDocumentCountOptions;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.input.Diagnostics;
@@ -149,7 +151,8 @@ public final class LiveSource implements AutoCloseable {
         int sampleSize = sampler.size();
         MongoCollection<RawBsonDocument> collection =
                 database.getCollection(info.namespace().collection(), RawBsonDocument.class);
-        long total = collection.estimatedDocumentCount();
+        long total = collection.estimatedDocumentCount(
+                new EstimatedDocumentCountOptions().comment(Operation.ANALYSIS_COMMENT));
         double share = (double) sampleSize / Math.max(1, total);
         boolean random = share < RANDOM_CURSOR_SHARE;
         List<Document> pipeline = new ArrayList<>();
@@ -161,7 +164,7 @@ public final class LiveSource implements AutoCloseable {
             diagnostics.note("Only the sampled documents were searched for arrays.");
         }
 
-        collection.aggregate(pipeline).forEach(document -> {
+        collection.aggregate(pipeline).comment(Operation.ANALYSIS_COMMENT).forEach(document -> {
             byte[] bytes = new byte[document.getByteBuffer().remaining()];
             document.getByteBuffer().get(bytes);
             sampler.add(RawDocument.of(bytes));

@@ -3,6 +3,7 @@ package io.ostraka.lab.live;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
@@ -72,6 +73,7 @@ final class RecentInserts {
         try (var cursor = stream.startAtOperationTime(new BsonTimestamp(now.getTime() - (int) period.toSeconds(), 1))
                 .maxAwaitTime(100, TimeUnit.MILLISECONDS)
                 .batchSize(1_000)
+                .comment(Operation.ANALYSIS_COMMENT)
                 .withDocumentClass(BsonDocument.class)
                 .cursor()) {
             for (int emptyBatches = 0; emptyBatches < 3 && bytes < MAX_BYTES && Clock.SYSTEM.nanos() - deadline < 0; ) {

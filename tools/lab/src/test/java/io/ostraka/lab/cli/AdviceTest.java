@@ -7,6 +7,7 @@ import io.ostraka.lab.model.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -15,6 +16,8 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the advice on data that the recipes do not contain. */
 class AdviceTest {
@@ -177,5 +180,111 @@ class AdviceTest {
     void commandsKeepTheOrderOfANumericFieldName() {
         assertThat(Formats.shellArgument(BsonDocument.parse("{a: 1, '7': 1}")))
                 .isEqualTo("new Map([[\"a\", 1], [\"7\", 1]])");
+    }
+
+    private static String objectId(long seconds, int counter) {
+        return String.format(Locale.ROOT, "ObjectId('%08x%016x')", 1_700_000_000 + seconds, counter);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UUID('0190%04x-0000-7000-8000-000000000000')",
+                "UUID('%08x-0000-11ef-8000-000000000000')",
+                "'order-%06d'"
+            })
+    void hashesARisingIdOfAShuffledSample(String format) throws IOException {
+        IntFunction<String> id = i -> "_id: " + String.format(Locale.ROOT, format, i * 1_237 % DOCUMENTS);
+        LabRun run = analyze(id, i -> find(id.apply(i)));
+        assertThat(run.bestKey()).isEqualTo("{_id: 'hashed'}");
+        assertThat(run.problems("{_id: 1}")).contains("hot shard");
+    }
+
+    @Test
+    void ratesAnUnknownOrderByItsWorstCase() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: 'k" + random.nextLong() + "', serial: " + i * 1_237 % DOCUMENTS,
+                i -> find("serial: " + i * 10));
+        assertThat(run.bestKey()).isEqualTo("{serial: 'hashed'}");
+        assertThat(run.candidate("{serial: 1}")).containsEntry("assumedRising", "serial");
+        assertThat(run.out()).contains("order is uncertain", "--time");
+    }
+
+    @Test
+    void ignoresTheOrderOfASortedImport() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: " + objectId(i / 2_000, i) + ", state: 'S" + (100 + i / 80) + "', city: 'C"
+                        + random.nextInt(40) + "'",
+                i -> find("state: 'S" + (100 + i % 50) + "', city: 'C" + i % 40 + "'"));
+        assertThat(run.problems("{city: 1, state: 1, _id: 1}")).isEmpty();
+        assertThat(run.problems("{state: 1, _id: 1}")).isEmpty();
+        assertThat(run.problems("{_id: 1}")).contains("hot shard");
+        assertThat(run.out()).contains("import sorted by state");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "localField: '_id', foreignField: 'orderId'",
+                "let: {id: '$_id'}, pipeline: [{$match: {$expr: {$eq: ['$orderId', '$$id']}}}]"
+            })
+    void countsTheJoinsThatReadACollection(String condition) throws IOException {
+        assertThat(analyze(
+                                i -> "orderId: " + i / 3 + ", sku: " + random.nextInt(500),
+                                i -> i % 20 == 0
+                                        ? find("sku: " + i)
+                                        : "{aggregate: 'orders', pipeline: [{$lookup: {from: 'c', as: 'lines', "
+                                                + condition + "}}]}")
+                        .bestKey())
+                .isEqualTo("{orderId: 'hashed'}");
+    }
+
+    private LabRun withUpdates(IntFunction<String> assignments) throws IOException {
+        return analyze(
+                i -> "_id: " + i + ", tenant: " + i * 37 % 499 + ", at: {$date: " + i + "}, title: 'old'",
+                i -> i % 4 > 0
+                        ? find("tenant: " + random.nextInt(499))
+                        : "{update: 'c', updates: [{q: {_id: " + i + "}, u: {$set: {" + assignments.apply(i) + "}}}]}");
+    }
+
+    @Test
+    void judgesUpdatesByTheirEffect() throws IOException {
+        LabRun saves = withUpdates(i -> "tenant: " + i * 37 % 499 + ", at: {$date: " + i + "}, title: 'new'");
+        assertThat(saves.bestKey()).isEqualTo("{tenant: 1, _id: 1}");
+        assertThat(saves.out()).contains("add tenant to the filter");
+        assertThat(withUpdates(i -> "tenant: -1, at: {$date: " + i + "}, title: 'old'")
+                        .problems("{tenant: 1, _id: 1}"))
+                .contains("key updates");
+        // The sample shows the result of these updates, not their absence of effect.
+        assertThat(withUpdates(i -> "tenant: " + i * 37 % 499).problems("{tenant: 1, _id: 1}"))
+                .contains("key updates");
+    }
+
+    @Test
+    void namesAndSpreadsATenantThatTookOverLately() throws IOException {
+        LabRun run = analyze(
+                i -> "tenant: " + (i >= 3_600 && i % 5 > 0 ? 777 : random.nextInt(500)),
+                _ -> find("tenant: " + random.nextInt(500)));
+        assertThat(run.candidate("{tenant: 1, _id: 1}").getDouble("latestInsertShare"))
+                .isGreaterThan(0.8);
+        assertThat(run.bestKey()).isEqualTo("{tenant: 1, _id: 'hashed'}");
+        assertThat(run.best().getList("zones", Document.class)).hasSize(4);
+        assertThat(run.out()).contains("{tenant: 777} has 8% of the documents and 80% of the latest inserts");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ostraka", "mongodb"})
+    void offersWaysAroundTwoUniqueIndexes(String target) throws IOException {
+        LabRun run = analyze(
+                i -> "email: '" + i + "@example.com', name: 'n" + i + "'",
+                i -> find("email: '" + i + "@example.com'"),
+                "--unique",
+                "{email: 1}",
+                "--unique",
+                "{name: 1}",
+                "--target",
+                target);
+        assertThat(run.out()).contains("Without the local uniqueness of {name: 1}, the best key is {email:");
+        assertThat(run.out().contains("globalUniqueIndexes")).isEqualTo(target.equals("ostraka"));
     }
 }

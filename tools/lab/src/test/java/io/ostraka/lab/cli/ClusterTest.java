@@ -10,6 +10,7 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -107,5 +108,22 @@ class ClusterTest {
                 .allSatisfy(row -> assertThat(row.getDouble("measured"))
                         .as(row.getString("measure"))
                         .isCloseTo(row.getDouble("predicted"), within(0.05)));
+    }
+
+    @Test
+    void learnsTheOrderFromRealInsertsAndTheSizeFromTheCluster() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            SplittableRandom random = new SplittableRandom(1);
+            client.getDatabase("shop")
+                    .getCollection("c")
+                    .insertMany(IntStream.range(0, 1_000)
+                            .mapToObj(i -> new Document("_id", random.nextLong()).append("serial", i))
+                            .toList());
+            LabRun run = LabRun.of("--uri", cluster.connectionString(), "--collection", "shop.c", "--json");
+            assertThat(run.json()).containsEntry("shards", 2);
+            assertThat(run.problems("{serial: 1}")).contains("hot shard");
+            assertThat(run.problems("{_id: 1}")).isEmpty();
+        }
     }
 }

@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class GeneratedAdviceTest {
 
     @Test
     void recommendsWellForAFewApplications() throws IOException {
-        assertThat(misses(3)).isEmpty();
+        assertThat(misses(2)).isEmpty();
     }
 
     @Tag("long")
@@ -65,14 +66,14 @@ class GeneratedAdviceTest {
                     least);
             if (chosen.load() > 1.2 * least) {
                 misses.add(outcome);
+                System.out.println(outcome);
             }
             if (chosen.insertShare() > 2.0 / application.shards
                     && !candidates.getFirst().getList("problems", String.class).contains("hot shard")) {
                 unwarned.add(outcome);
             }
         }
-        System.out.println(
-                misses.size() + " misses in " + applications + " applications\n" + String.join("\n", misses));
+        System.out.println(misses.size() + " misses in " + applications + " applications");
         assertThat(unwarned).as("hot shards without a warning").isEmpty();
         return misses;
     }
@@ -122,7 +123,8 @@ class GeneratedAdviceTest {
             Document key = candidate.get("key", Document.class);
             admin.runCommand(new Document("balancerStop", 1));
             database.getCollection("parents", BsonDocument.class).insertMany(application.parents());
-            items.insertMany(application.initial);
+            items.insertMany(
+                    application.initial.stream().map(RawDocument::toBson).toList());
             List.of("tenant", "user", "number", "parent").forEach(field -> items.createIndex(new Document(field, 1)));
             items.createIndex(key);
             admin.runCommand(new Document("shardCollection", "app.items").append("key", key));

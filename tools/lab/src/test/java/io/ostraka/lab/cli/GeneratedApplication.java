@@ -1,5 +1,6 @@
 package io.ostraka.lab.cli;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -74,7 +75,7 @@ final class GeneratedApplication {
     }
 
     /** An operation, the document as it was before, and the command. */
-    record Step(Kind kind, BsonDocument document, BsonDocument command) {}
+    record Step(Kind kind, RawDocument document, BsonDocument command) {}
 
     private static final int DOCUMENTS = 20_000;
     private static final int REPLAYED_INSERTS = 1_200;
@@ -83,7 +84,7 @@ final class GeneratedApplication {
     private static final long START_MILLIS = 1_700_000_000_000L;
 
     final int shards;
-    final List<BsonDocument> initial;
+    final List<RawDocument> initial;
     final List<Step> steps = new ArrayList<>();
 
     private final SplittableRandom random;
@@ -129,7 +130,7 @@ final class GeneratedApplication {
             documents.add(nextDocument());
         }
         importOldest();
-        initial = List.copyOf(documents);
+        initial = documents.stream().map(RawDocument::of).toList();
         while (documents.size() < DOCUMENTS) {
             steps.add(random.nextDouble() < insertShare ? insert() : query(pick(mix)));
         }
@@ -222,7 +223,7 @@ final class GeneratedApplication {
         documents.add(nextDocument());
         return new Step(
                 Kind.INSERT,
-                documents.getLast(),
+                RawDocument.of(documents.getLast()),
                 new Document("insert", "items")
                         .append("documents", List.of(documents.getLast()))
                         .toBsonDocument());
@@ -249,7 +250,7 @@ final class GeneratedApplication {
             case REASSIGN -> update(position, filter, new BsonDocument("user", new BsonInt32(random.nextInt(30_000))));
             default -> new Document("find", "items").append("filter", filter).append("limit", 5);
         };
-        return new Step(kind, document, command.toBsonDocument());
+        return new Step(kind, RawDocument.of(document), command.toBsonDocument());
     }
 
     private Document update(int position, BsonDocument filter, BsonDocument values) {

@@ -1,6 +1,5 @@
 package io.ostraka.lab.cli;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.ShardKey;
 import java.util.Arrays;
@@ -21,10 +20,12 @@ import org.bson.Document;
  */
 record HistoryReplay(double load, double insertShare) {
     static HistoryReplay of(GeneratedApplication application, Document candidate) {
-        BsonDocument json = new Document("key", candidate.get("key")).append("zones", candidate.get("zones")).toBsonDocument();
+        BsonDocument json = new Document("key", candidate.get("key"))
+                .append("zones", candidate.get("zones"))
+                .toBsonDocument();
         ShardKey key = ShardKey.parse(json.getDocument("key")).withHashVersion(HashVersion.V2);
         List<byte[]> sorted = application.initial.stream()
-                .map(document -> key.keyOf(RawDocument.of(document)))
+                .map(key::keyOf)
                 .sorted(Arrays::compareUnsigned)
                 .toList();
         NavigableMap<byte[], Integer> owners = new TreeMap<>(Arrays::compareUnsigned);
@@ -44,7 +45,7 @@ record HistoryReplay(double load, double insertShare) {
         int[] inserts = new int[application.shards];
         for (GeneratedApplication.Step step : application.steps) {
             boolean insert = step.kind() == GeneratedApplication.Kind.INSERT;
-            BsonDocument value = key.boundOf(RawDocument.of(step.document()));
+            BsonDocument value = key.boundOf(step.document());
             BsonDocument low = key.lowestBound().clone();
             BsonDocument high = key.highestBound().clone();
             key.fields().stream()

@@ -254,4 +254,35 @@ class InputTest {
                 .isEqualTo(2);
         assertThat(Files.readString(directory.resolve("c.json"))).isEqualTo(LINES);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",", ";", "\t"})
+    void csvGivesTheSameRankingAsJson(String separator) throws IOException {
+        String rows = DOCUMENTS.stream()
+                .map(document -> String.join(
+                        separator,
+                        "ObjectId(" + document.getObjectId("_id").getValue() + ")",
+                        '"' + document.getString("city").getValue().replace("\"", "\"\"") + '"',
+                        String.valueOf(document.getInt64("n").getValue()),
+                        "\"[{a: 1}, {a: 2}]\"\r\n"))
+                .collect(Collectors.joining());
+        assertThat(documents(("\uFEFF" + String.join(separator, "_id", "city", "n", "items\r\n") + rows)
+                                .getBytes(UTF_8))
+                        .best())
+                .isEqualTo(documents(LINES.getBytes(UTF_8)).best());
+    }
+
+    @Test
+    void csvWithoutAHeaderIsRejected() throws IOException {
+        assertThat(documents("1,a\n2,b\n3,c\n".getBytes(UTF_8)).err()).contains("must name each field");
+    }
+
+    @Test
+    void timeSeriesBucketsAreRejected() throws IOException {
+        assertThat(documents("{control: {min: {t: 1}, max: {t: 2}}, data: {}}\n"
+                                .repeat(3)
+                                .getBytes(UTF_8))
+                        .err())
+                .contains("time series buckets; use --uri");
+    }
 }

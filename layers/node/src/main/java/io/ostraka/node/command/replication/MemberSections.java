@@ -91,6 +91,7 @@ public final class MemberSections {
                                 engine.property("is-write-stopped") + engine.property("actual-delayed-write-rate") > 0))
                 .append("diskUsedBytes", new BsonInt64(disk.usedBytes()))
                 .append("diskTotalBytes", new BsonInt64(disk.totalBytes()))
+                .append("diskAvailableBytes", new BsonInt64(disk.availableBytes()))
                 .append(
                         "diskReserveBytes",
                         new BsonInt64(member.parts().proposer().reserve().bytes()))

@@ -90,6 +90,14 @@ public final class SnapshotOpener {
 
     /** Opens a snapshot for a command that reads the documents of a scope. */
     public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
+        Opened opened = openPermitted(operation, namespace, scope);
+        if (operation.isAnalysis()) {
+            opened.view().excludeFromSampling();
+        }
+        return opened;
+    }
+
+    private Opened openPermitted(Operation operation, Namespace namespace, ReadScope scope) {
         operation.client().permit().check(namespace);
         if (!PastState.isVersioned(namespace)
                 && time(operation, "atClusterTime").isPresent()) {

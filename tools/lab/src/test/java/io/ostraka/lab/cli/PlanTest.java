@@ -1,0 +1,110 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Plans a database from a directory of exports and a log. */
+class PlanTest {
+    private static final int DOCUMENTS = 1_500;
+
+    @TempDir
+    static Path directory;
+
+    private static void write(String file, int count, IntFunction<String> line) throws IOException {
+        Files.write(
+                directory.resolve(file),
+                IntStream.range(0, count).mapToObj(line).toList());
+    }
+
+    @BeforeAll
+    static void export() throws IOException {
+        write("orders.json", DOCUMENTS, i -> "{_id: " + i + ", region: '" + (i % 4 == 0 ? "EU" : "US") + "'}");
+        write("lines.csv", DOCUMENTS, i -> i == 0 ? "orderId,sku" : i / 2 + "," + i % 7);
+        write("payments.json", DOCUMENTS, i -> "{order: " + i + "}");
+        write("users.json", DOCUMENTS, i -> "{_id: " + i + ", email: '" + i + "@example.com'}");
+        write("rates.json", 5, i -> "{_id: " + i + "}");
+        write("system.buckets.metrics.bson", 0, _ -> "");
+        write("app.log", 200, i -> """
+    {aggregate: 'orders', pipeline: [{$match: {_id: #}}, {$lookup: {from: 'lines', localField: '_id', foreignField: 'orderId', as: 'l'}}]}
+    {update: 'orders', updates: [{q: {_id: #}, u: {$inc: {n: 1}}}], lsid: {id: 1}, txnNumber: #, autocommit: false}
+    {insert: 'payments', documents: [{order: #}], lsid: {id: 1}, txnNumber: #, autocommit: false}
+    {find: 'users', filter: {_id: #}}
+    {find: 'users', filter: {_id: #}}
+    {find: 'users', filter: {email: '#@example.com'}}
+    """.replace("#", String.valueOf(7 * i)) + (i % 20 == 0 ? "{insert: 'users'}" : ""));
+    }
+
+    private static LabRun plan(String option) {
+        return LabRun.of(
+                "--database=shop",
+                "--dump",
+                directory,
+                "--queries",
+                directory.resolve("app.log"),
+                "--shards=8",
+                "--json",
+                option);
+    }
+
+    private static Document collection(LabRun run, String name) {
+        return run.json().getList("collections", Document.class).stream()
+                .filter(each -> each.get("namespace").equals("shop." + name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void choosesKeysTogether() {
+        LabRun run = plan("--target=ostraka");
+        assertThat(collection(run, "lines"))
+                .containsEntry("key", new Document("orderId", "hashed"))
+                .containsEntry("colocateWith", "shop.orders");
+        assertThat(collection(run, "payments"))
+                .containsEntry("key", new Document("order", "hashed"))
+                .containsEntry("colocateWith", "shop.orders");
+        assertThat(collection(run, "users").getList("globalIndexes", Document.class))
+                .extracting(index -> index.get("key"))
+                .containsExactly(new Document("email", 1));
+        assertThat(collection(run, "rates")).containsEntry("shard", false);
+        assertThat(collection(run, "metrics").getString("reason")).contains("use --uri");
+        assertThat(run.json())
+                .containsEntry("transactions", Document.parse("{total: 200, acrossShards: 0, withoutColocation: 175}"));
+        assertThat(run.json().getString("zoneAdvice")).contains("--zone-by region", "EU (2 of the shards)");
+    }
+
+    @Test
+    void usesOnlyTheFeaturesOfMongoDb() {
+        LabRun run = plan("--target=mongodb");
+        assertThat(run.out()).doesNotContain("colocateWith", "global");
+        assertThat(collection(run, "users").getList("queryChanges", String.class))
+                .singleElement()
+                .asString()
+                .startsWith("find {email: ?} (33%");
+    }
+
+    @Test
+    void putsTheZoneFieldFirst() {
+        Document orders = collection(plan("--zone-by=region"), "orders");
+        assertThat(orders.get("key", Document.class).keySet()).containsExactly("region", "_id");
+        assertThat(orders.getList("zones", Document.class))
+                .extracting(zone -> zone.get("zone"))
+                .containsExactly("EU", "US");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--verify, 2", "--collection=a.b, 2", "--zone-by=email, 1", "--time=typo, 1"})
+    void rejectsOptionsThatCannotApply(String option, int exitCode) {
+        assertThat(plan(option).exitCode()).isEqualTo(exitCode);
+    }
+}
