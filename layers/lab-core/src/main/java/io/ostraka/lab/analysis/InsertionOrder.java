@@ -188,8 +188,9 @@ final class InsertionOrder {
 
     private void guessOrder() {
         List<SampledDocument> input = sample.documents();
+        boolean compoundId = input.getLast().get(ID).isDocument();
         List<FieldProfile> rising = profiles.values().stream()
-                .filter(FieldProfile::mayRise)
+                .filter(field -> field.mayRise() && !(compoundId && field.path().equals("_id")))
                 .sorted(Comparator.comparingInt(InsertionOrder::nameRank).thenComparingInt(field -> -field.distinct()))
                 .toList();
         // Documents without an _id have not been stored yet, so the input's order is their only one.
