@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -88,6 +89,17 @@ public final class RaftControl {
             }
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("This version of Ratis adds members in another way", e);
+        }
+    }
+
+    /** Returns a follower's count of running requests from the leader, or null if it has no election timer. */
+    static @Nullable AtomicInteger runningRequests(RaftServer.Division division) {
+        try {
+            return read(read(division, "role"), "followerState") instanceof AtomicReference<?> timer
+                    ? (AtomicInteger) read(timer.get(), "outstandingOp")
+                    : null;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis times elections in another way", e);
         }
     }
 

@@ -28,6 +28,7 @@ final class RaftRequestHandler {
     private final RaftContext context;
     private final MemberRpc rpc;
     private final LeaderMonitor leader;
+    private final DemotionGuard demotion = new DemotionGuard();
 
     RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader) {
         this.server = server;
@@ -70,9 +71,20 @@ final class RaftRequestHandler {
         }
     }
 
+    private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {
+        return server.getDivision(RaftGroupId.valueOf(header.getRaftGroupId().getId()));
+    }
+
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         RequestVoteReplyProto reply = server.requestVote(request);
+        var division = division(request.getServerRequest());
+        demotion.update(division);
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        if (reply.getShouldShutdown() && DemotionGuard.isNonVoter(division, candidate)) {
+            // The candidate has missed its demotion, which Ratis takes for a removal.
+            reply = reply.toBuilder().setShouldShutdown(false).build();
+        }
         if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
             context.votes()
                     .note(
@@ -89,6 +101,7 @@ final class RaftRequestHandler {
             return decline(request);
         }
         AppendEntriesReplyProto reply = server.appendEntries(request);
+        demotion.update(division(request.getServerRequest()));
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             leader.received(request);
         }
@@ -101,8 +114,7 @@ final class RaftRequestHandler {
      */
     private AppendEntriesReplyProto decline(AppendEntriesRequestProto request) throws IOException {
         RaftRpcRequestProto header = request.getServerRequest();
-        var division =
-                server.getDivision(RaftGroupId.valueOf(header.getRaftGroupId().getId()));
+        var division = division(header);
         if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
             throw new IOException("Term " + request.getLeaderTerm() + " has ended");
         }
@@ -128,6 +140,7 @@ final class RaftRequestHandler {
             throw new IOException("The disk of this member is full");
         }
         InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        demotion.update(division(request.getServerRequest()));
         if (reply.getServerReply().getSuccess()) {
             context.incoming().chunkReceived(request.getSnapshotChunk());
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,48 @@ class FsyncLockTest {
         }
         node.admin().run("{fsync: 1, lock: true}");
         assertThat(data(members.restart(node).client()).countDocuments()).isEqualTo(2_500);
+    }
+
+    @Test
+    @Tag("long")
+    void aDemotedSecondaryReplicatesAfterALongLockAndCanBePromoted() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+        Node primary = nodes.getFirst();
+        Node voter = nodes.get(1);
+        Node demoted = nodes.getLast();
+        setLastMemberVotes(nodes, 2, 0);
+        insertAndAwait(primary, demoted);
+        demoted.admin().run("{fsync: 1, lock: true}");
+        // The voter's election timeouts show that the lock has outlasted the demoted member's.
+        for (int round = 0; round < 3; round++) {
+            lockUntilElectionTimeout(voter);
+            insertAndAwait(primary, voter);
+        }
+        demoted.admin().run("{fsyncUnlock: 1}");
+        insertAndAwait(primary, demoted);
+
+        setLastMemberVotes(nodes, 3, 1);
+        insertAndAwait(primary, demoted);
+        lockUntilElectionTimeout(demoted);
+        insertAndAwait(primary, demoted);
+    }
+
+    private static void setLastMemberVotes(List<Node> nodes, int version, int votes) {
+        Document config =
+                ReplicaSets.config(version, nodes.stream().map(Node::address).toArray(String[]::new));
+        config.getList("members", Document.class).getLast().put("votes", votes);
+        nodes.getFirst().admin().run(new Document("replSetReconfig", config));
+    }
+
+    private static void lockUntilElectionTimeout(Node node) {
+        node.admin().run("{fsync: 1, lock: true}");
+        Awaiting.await(() -> !node.admin().run("{hello: 1}").containsKey("primary"));
+        node.admin().run("{fsyncUnlock: 1}");
+    }
+
+    private static void insertAndAwait(Node primary, Node secondary) {
+        data(primary.client()).insertOne(new Document());
+        Awaiting.await(() -> ReplicaSets.hasHash(secondary.client(), ReplicaSets.hash(primary.client())));
     }
 
     @Test

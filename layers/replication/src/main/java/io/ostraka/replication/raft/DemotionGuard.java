@@ -1,0 +1,47 @@
+package io.ostraka.replication.raft;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Suspends the election timer of a member that has lost its vote. Ratis leaves it a follower until it restarts, and would
+ * close it as a removed member at its next election timeout. Thread-safe.
+ */
+@NullMarked
+final class DemotionGuard {
+
+    /** The count of running requests that this class has incremented. The timer expires only at zero. */
+    private volatile @Nullable AtomicInteger suspended;
+
+    /** Whether a member has no vote in the newest configuration. */
+    static boolean isNonVoter(RaftServer.Division division, RaftPeerId member) {
+        return division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
+                .anyMatch(peer -> peer.getId().equals(member));
+    }
+
+    /** Call this after each request that may have changed the configuration or replaced the timer. */
+    void update(RaftServer.Division division) {
+        if (suspended == null && !isDemoted(division)) {
+            return;
+        }
+        synchronized (division) { // Ratis checks the timer under this lock.
+            AtomicInteger previous = suspended;
+            AtomicInteger next = isDemoted(division) ? RaftControl.runningRequests(division) : null;
+            if (next != null) {
+                next.incrementAndGet();
+            }
+            if (previous != null) {
+                previous.decrementAndGet();
+            }
+            suspended = next;
+        }
+    }
+
+    private static boolean isDemoted(RaftServer.Division division) {
+        return division.getInfo().isFollower() && isNonVoter(division, division.getId());
+    }
+}
