@@ -10,7 +10,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
-import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.routing.DatabaseContents;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,7 +67,7 @@ final class ClusterListing {
 
     ClusterListing(ClusterServices services, OpenOnShards opener) {
         this.services = services;
-        this.listed = new ListedCollections(opener, services.cache());
+        this.listed = new ListedCollections(opener, services);
     }
 
     List<RawDocument> rows(BsonValue spec, String database, Operation operation) {
@@ -89,23 +88,21 @@ final class ClusterListing {
             if (contents.isEmpty()) {
                 continue;
             }
-            for (ShardCursor cursor : listed.open(name, contents.get(), LIST, RawDocument.EMPTY, operation)) {
-                cursor.forEach(operation, row -> {
-                    Namespace namespace = new Namespace(name, row.find("name").string());
-                    Optional<BsonDocument> placed = Optional.ofNullable(tracked.get(namespace.toString()));
-                    BsonDocument out = general(namespace, row.toBson(), placed);
-                    if (shown.shards) {
-                        out.append("shards", shards(namespace, contents.get(), placed, operation));
-                    }
-                    if (shown.tracked) {
-                        out.append("tracked", BsonBoolean.valueOf(placed.isPresent()));
-                    }
-                    if (shown.balancing) {
-                        placed.filter(ClusterListing::isSharded)
-                                .ifPresent(found -> out.putAll(balancing(found, chunkSize)));
-                    }
-                    rows.add(RawDocument.of(out));
-                });
+            for (RawDocument row : listed.list(name, contents.get(), LIST, RawDocument.EMPTY, operation)) {
+                Namespace namespace = new Namespace(name, row.find("name").string());
+                Optional<BsonDocument> placed = Optional.ofNullable(tracked.get(namespace.toString()));
+                BsonDocument out = general(namespace, row.toBson(), placed);
+                if (shown.shards) {
+                    out.append("shards", shards(namespace, contents.get(), placed, operation));
+                }
+                if (shown.tracked) {
+                    out.append("tracked", BsonBoolean.valueOf(placed.isPresent()));
+                }
+                if (shown.balancing) {
+                    placed.filter(ClusterListing::isSharded)
+                            .ifPresent(found -> out.putAll(balancing(found, chunkSize)));
+                }
+                rows.add(RawDocument.of(out));
             }
         }
         return rows;

@@ -15,19 +15,16 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StreamCursor;
-import io.ostraka.router.routing.DatabaseContents;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.bson.BsonArray;
@@ -51,8 +48,7 @@ final class ListCommands {
         this.services = services;
         this.config = new ConfigPassage(services);
         this.listed = new ListedCollections(
-                new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock()),
-                services.cache());
+                new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock()), services);
     }
 
     List<Command<?>> all() {
@@ -64,36 +60,43 @@ final class ListCommands {
     private RawDocument collections(ListCollectionsRequest request, Operation operation) {
         BatchReply batch =
                 BatchReply.first(request.namespace(), request.batchSize().orElse(Integer.MAX_VALUE));
-        if (operation.client().permit().hidesRows()) {
-            List<RawDocument> rows = visibleCollections(request, operation);
-            return services.cursors()
-                    .open(
-                            new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
-                            request.namespace(),
-                            batch,
-                            false,
-                            false,
-                            operation);
-        }
-        if (ConfigPassage.concerns(request.database())) {
+        boolean hidesRows = operation.client().permit().hidesRows();
+        if (!hidesRows && ConfigPassage.concerns(request.database())) {
             return config.open(operation, request.namespace(), batch.maxDocuments(), false);
         }
-        Optional<DatabaseContents> contents = services.cache().contents(request.database(), operation);
-        if (contents.isEmpty()) {
-            return batch.finish(0);
-        }
-        RawDocument command =
-                Forward.without(operation.request(), Set.of("filter")).build();
-        List<ShardCursor> cursors =
-                listed.open(request.database(), contents.get(), command, request.filter(), operation);
+        List<RawDocument> rows =
+                hidesRows ? visibleCollections(request, operation) : matchingCollections(request, operation);
         return services.cursors()
                 .open(
-                        new MergedCursor(cursors, MergedCursor.Shape.PLAIN, services.threads(), services.clock()),
+                        new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
                         request.namespace(),
                         batch,
                         false,
                         false,
                         operation);
+    }
+
+    private List<RawDocument> matchingCollections(ListCollectionsRequest request, Operation operation) {
+        DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), services.context(operation));
+        RawDocument command = Forward.without(operation.request(), Set.of("filter", "cursor", "nameOnly"))
+                .put("nameOnly", request.nameOnly() && request.filter().isEmpty())
+                .build();
+        return list(request.database(), command, request.filter(), operation).stream()
+                .filter(wanted::test)
+                .map(row -> request.nameOnly()
+                        ? new RawBuilder()
+                                .element(row.find("name"))
+                                .element(row.find("type"))
+                                .build()
+                        : row)
+                .toList();
+    }
+
+    private List<RawDocument> list(String database, RawDocument command, RawDocument filter, Operation operation) {
+        return services.cache()
+                .contents(database, operation)
+                .map(contents -> listed.list(database, contents, command, filter, operation))
+                .orElse(List.of());
     }
 
     /** Runs the user's filter on the router, because shards do not know which collections the user may see. */
@@ -102,19 +105,14 @@ final class ListCommands {
         String database = request.database();
         RawDocument command =
                 Forward.without(operation.request(), Set.of("filter", "cursor")).build();
-        List<ShardCursor> cursors;
+        List<RawDocument> rows = new ArrayList<>();
         if (ConfigPassage.concerns(database)) {
             ReplicaSetClient servers = services.config().set();
-            cursors = List.of(new ShardCursor(
-                    ShardId.CONFIG, servers, servers.run(database, command, Map.of(), true, operation)));
+            new ShardCursor(ShardId.CONFIG, servers, servers.run(database, command, Map.of(), true, operation))
+                    .forEach(operation, rows::add);
         } else {
-            cursors = services.cache()
-                    .contents(database, operation)
-                    .map(contents -> listed.open(database, contents, command, RawDocument.EMPTY, operation))
-                    .orElse(List.of());
+            rows.addAll(list(database, command, RawDocument.EMPTY, operation));
         }
-        List<RawDocument> rows = new ArrayList<>();
-        cursors.forEach(cursor -> cursor.forEach(operation, rows::add));
         return operation.client().permit().visible(rows).stream()
                 .filter(wanted::test)
                 .toList();

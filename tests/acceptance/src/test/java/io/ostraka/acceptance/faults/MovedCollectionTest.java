@@ -238,6 +238,35 @@ class MovedCollectionTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aListingIncludesACollectionThatItsNewShardHasNotInstalledYet(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient recipient =
+                            ClusterByHand.direct(cluster.members("b").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase database = client.getDatabase("d");
+                database.getCollection("c").insertOne(FIRST);
+                admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+                new Admin(recipient).run("""
+                        {configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {errorCode: 6, failInternalCommands: true,
+                         failCommands: ['_shardsvrRefreshPlacement']}}""");
+                assertTimesOut(admin, "{unshardCollection: 'd.c', toShard: 'b', maxTimeMS: 2000}");
+                awaitState(admin, "RELEASE");
+
+                assertThat(recipient.getDatabase("d").listCollectionNames()).doesNotContain("c");
+                assertThat(database.listCollectionNames().filter(new Document("info.readOnly", false)))
+                        .containsExactly("c");
+                assertThat(database.listCollectionNames().filter(new Document("type", "view")))
+                        .isEmpty();
+            }
+        }
+    }
+
     private static List<String> list(MongoDatabase database, ReadPreference preference) {
         return database
                 .runCommand(new Document("listCollections", 1), preference)
