@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -181,6 +182,7 @@ public final class ShardServer implements AutoCloseable {
                         parts.counters(),
                         load,
                         () -> primary,
+                        () -> DataFormat.DEPARTURES.isAllowedIn(member.formatVersion()),
                         member.set()::askForNoop));
         statistics =
                 new ShardStatistics(config, refresher, parts.guard(), deleter, parts.counters(), parts.refreshes());

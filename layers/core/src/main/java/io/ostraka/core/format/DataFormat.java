@@ -18,6 +18,8 @@ public enum DataFormat {
     REVERSIBLE_RESHARDING(6),
     GLOBAL_INDEXES(6),
     COLOCATION(6),
+    /** Secondaries can rely on every primary to write {@code config.departures}. */
+    DEPARTURES(6),
     /** A migration or resharding can send one transaction in several batches. */
     SPLIT_CATCH_UP(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */

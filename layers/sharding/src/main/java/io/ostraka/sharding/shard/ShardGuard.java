@@ -55,6 +55,7 @@ public final class ShardGuard implements PlacementGuard {
             ShardCounters counters,
             ClientLoad load,
             BooleanSupplier isPrimary,
+            BooleanSupplier allMembersRecordDepartures,
             Consumer<Operation> requestNoop) {}
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
@@ -64,6 +65,9 @@ public final class ShardGuard implements PlacementGuard {
 
     /** After this time the router tries another member. */
     private static final long CATCH_UP_NANOS = 1_000_000_000;
+
+    /** Limits the delay of a secondary read during an upgrade while the config servers are down. */
+    private static final long RECHECK_TIMEOUT_MILLIS = 1_000;
 
     private final boolean ofConfigServer;
 
@@ -162,6 +166,10 @@ public final class ShardGuard implements PlacementGuard {
         if (database.isPresent()) {
             checkDatabase(operation, namespace.database(), database.get().toBson());
             if (version.isPresent() && parts().views().catalog().find(namespace).isEmpty()) {
+                if (!parts().isPrimary().getAsBoolean()
+                        && !parts().allMembersRecordDepartures().getAsBoolean()) {
+                    forgetIfDeparted(operation, namespace, database.get().toBson());
+                }
                 var _ = confirmAbsent(
                         operation,
                         namespace.database(),
@@ -290,6 +298,25 @@ public final class ShardGuard implements PlacementGuard {
         }
         catchUp(operation, namespace, database.configTime());
         return false;
+    }
+
+    /** Asks the config servers, if they are reachable, about a departure that a primary of an earlier release does not record. */
+    private void forgetIfDeparted(Operation operation, Namespace namespace, BsonDocument databaseVersion) {
+        try {
+            BsonDocument reply = parts().config()
+                    .call(
+                            new GetRoutingRequest(namespace, Optional.empty()).toBson(),
+                            operation.deadline().atMost(RECHECK_TIMEOUT_MILLIS));
+            BsonDocument database = reply.getDocument("database", new BsonDocument());
+            if (reply.getBoolean("tracked").getValue() || !databaseVersion.equals(database.get("version"))) {
+                forget(namespace.database());
+            }
+        } catch (CommandException e) {
+            operation.checkAlive();
+            if (e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw e;
+            }
+        }
     }
 
     private void catchUp(Operation operation, String namespace, long time) {

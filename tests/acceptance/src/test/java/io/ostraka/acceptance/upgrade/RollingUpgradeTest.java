@@ -3,6 +3,8 @@ package io.ostraka.acceptance.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoException;
+import com.mongodb.ReadPreference;
+import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +107,37 @@ class RollingUpgradeTest {
             }
             Awaiting.await(() ->
                     IntStream.range(0, MEMBERS).mapToObj(this::hash).distinct().count() == 1);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSecondaryOfAnOldPrimaryRedirectsAStaleRouter() throws Exception {
+        release = Release.compile(RELEASE, root.resolve("release"));
+        IntStream.of(0, 1, 3, 4).forEach(node -> start(node, node == 1));
+        initiate("a", 0, 1);
+        initiate("b", 3);
+        initiate("config", 4);
+        start(5, false);
+        start(6, true);
+        try (MongoClient client = direct(5);
+                MongoClient other = direct(6)) {
+            Admin admin = new Admin(client);
+            admin.run(new Document("addShard", "a/" + host(0) + "," + host(1)));
+            admin.run(new Document("addShard", "b/" + host(3)));
+            admin.run("{enableSharding: 'old', primaryShard: 'a'}");
+            Document document = new Document("_id", 1);
+            MongoCollection<Document> stale =
+                    other.getDatabase("old").getCollection("c").withReadPreference(ReadPreference.secondaryPreferred());
+            stale.withWriteConcern(WriteConcern.W2).insertOne(document);
+            Awaiting.await(() -> hash(0).equals(hash(1)));
+            assertThat(stale.find()).containsExactly(document);
+
+            client.getDatabase("old").drop();
+            admin.run("{enableSharding: 'old', primaryShard: 'b'}");
+            client.getDatabase("old").getCollection("c").insertOne(document);
+            Awaiting.await(() -> hash(0).equals(hash(1)));
+            assertThat(stale.find()).containsExactly(document);
         }
     }
 
