@@ -59,6 +59,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.lab.input..", // URLDecoder, here and in sync
                                 "io.ostraka.sync.cli..",
                                 "io.ostraka.console..",
                                 "io.ostraka.security..",

@@ -58,7 +58,7 @@ public record SyncRun(Sides sides) {
                     try (Lease lease = acquired.get()) {
                         followWith(lease);
                     } catch (Lease.HandoverException e) {
-                        sides.output().result(e.getMessage());
+                        sides.output().result(Failures.describe(e));
                     }
                 } else if (!standby && !job().isCuttingOver()) {
                     throw new SyncException(BUSY);
