@@ -3,6 +3,7 @@ package io.ostraka.bench.processes;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.InsertManyOptions;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
@@ -73,16 +74,18 @@ public final class SyncBench {
         IntStream.range(0, megabytes).parallel().forEach(batch -> {
             Random random = new Random(batch);
             orders(source)
-                    .insertMany(IntStream.range(0, DOCUMENTS_PER_MEGABYTE)
-                            .mapToObj(i -> {
-                                byte[] text = new byte[488];
-                                random.nextBytes(text);
-                                return new Document("_id", batch * DOCUMENTS_PER_MEGABYTE + i)
-                                        .append("customer", random.nextInt(100_000))
-                                        .append("n", 0)
-                                        .append("text", HexFormat.of().formatHex(text));
-                            })
-                            .toList());
+                    .insertMany(
+                            IntStream.range(0, DOCUMENTS_PER_MEGABYTE)
+                                    .mapToObj(i -> {
+                                        byte[] text = new byte[488];
+                                        random.nextBytes(text);
+                                        return new Document("_id", batch * DOCUMENTS_PER_MEGABYTE + i)
+                                                .append("customer", random.nextInt(100_000))
+                                                .append("n", 0)
+                                                .append("text", HexFormat.of().formatHex(text));
+                                    })
+                                    .toList(),
+                            new InsertManyOptions().ordered(false));
         });
         orders(source).createIndex(new Document("customer", 1));
     }
