@@ -25,7 +25,7 @@ public record EntryChanges(GlobalIndex index, List<Change> changes) {
     /**
      * The change of one entry.
      *
-     * @param key the index key, for a DuplicateKey error
+     * @param key the index key, for a DuplicateKey error; empty in a removal
      * @param position the document's position in an insert batch
      */
     public record Change(Kind kind, GlobalIndexEntry entry, KeyString key, int position) {
@@ -33,7 +33,11 @@ public record EntryChanges(GlobalIndex index, List<Change> changes) {
 
         /** Returns about the encoded size. */
         public int bytes() {
-            return FIXED_BYTES + entry.shardKey().getData().length + key.bytes().length + key.typeBits().length;
+            return bytes(entry.shardKey().getData(), key);
+        }
+
+        public static int bytes(byte[] shardKey, KeyString key) {
+            return FIXED_BYTES + shardKey.length + key.bytes().length + key.typeBits().length;
         }
     }
 

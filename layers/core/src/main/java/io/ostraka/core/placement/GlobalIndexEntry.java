@@ -24,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBinary shardKey) {
+    private static final int HASH_BYTES = 32;
     private static final int FIRST_VALUE_BYTES = 8;
     private static final int KEY_BYTES = 20;
     private static final int DOCUMENT_BYTES = 12;
@@ -93,7 +94,14 @@ public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBi
 
     /** Documents with different shard keys can share an {@code _id}, so the shard keys count where they are comparable. */
     public boolean isOfSameDocument(GlobalIndexEntry other) {
-        return document == other.document && (layout != other.layout || shardKey.equals(other.shardKey));
+        return document == other.document
+                && (layout != other.layout
+                        || Arrays.equals(abbreviate(shardKey.getData()), abbreviate(other.shardKey.getData())));
+    }
+
+    /** Returns a short form of a shard key, which {@link #isOfSameDocument} treats as equal to it. */
+    public static byte[] abbreviate(byte[] shardKey) {
+        return shardKey.length <= HASH_BYTES ? shardKey : hash(List.of(new BsonBinary(shardKey)));
     }
 
     private static ByteBuffer prefix(List<BsonValue> key) {

@@ -22,6 +22,7 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
@@ -396,6 +397,9 @@ public final class CollectionWriter {
                     entry.checkNoIndexBuild("modify an index of");
                 }
                 IndexDefinition after = change.change().apply(index.definition());
+                if (after.hidden() || after.uniqueness() != index.definition().uniqueness()) {
+                    GlobalIndexChanges.checkNotGlobal(entry, index);
+                }
                 if (after.hidden()) {
                     ShardKeyIndexes.checkKept(entry, each -> each.ident() != index.ident());
                 }

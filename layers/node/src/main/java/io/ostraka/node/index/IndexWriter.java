@@ -21,6 +21,7 @@ import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
@@ -354,6 +355,9 @@ public final class IndexWriter {
             }
             for (IndexEntry index : entry.indexes()) {
                 if (which.test(index)) {
+                    if (guarded) {
+                        GlobalIndexChanges.checkNotGlobal(entry, index);
+                    }
                     dropped[0]++;
                     addDrop(entry, index, changes);
                 }

@@ -18,6 +18,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.WriteParts;
@@ -95,7 +96,9 @@ public final class GlobalIndexWriter {
     public ScanPosition scan(ScanRequest request) {
         CollectionEntry collection = open(request.namespace(), _ -> false);
         GlobalIndex index = named(collection, request.index());
-        IndexEntry local = GlobalIndexChanges.local(collection, index);
+        List<IndexEntry> locals = collection.globalIndexes().stream()
+                .map(each -> GlobalIndexChanges.local(collection, each))
+                .toList();
         // As a writer, this shard coordinates the commit and keeps the locks until it is decided.
         transaction
                 .changes()
@@ -121,14 +124,16 @@ public final class GlobalIndexWriter {
                     if (!tryLock(collection, id, document)) {
                         break;
                     }
+                    List<DocumentKeys> keys = locals.stream()
+                            .map(local -> parts.indexer().keys(local, document))
+                            .toList();
                     transaction
                             .entryChanges()
                             .add(
                                     EntryChanges.Kind.ENSURE,
                                     collection,
                                     index,
-                                    new GlobalIndexChanges.Image(
-                                            document, List.of(parts.indexer().keys(local, document))),
+                                    new GlobalIndexChanges.Image(document, keys),
                                     Set.of());
                 }
                 after = id.number();

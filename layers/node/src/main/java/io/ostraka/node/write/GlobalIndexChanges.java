@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,14 @@ import org.jspecify.annotations.Nullable;
 public final class GlobalIndexChanges {
     /** They must fit in the statement's reply. */
     private static final int MAX_BYTES = 15 << 20;
+
+    /** Over all global indexes. Removals have a bounded size, so one statement can always replace or delete a document. */
+    private static final int MAX_DOCUMENT_ENTRIES = 10_000;
+
+    /** Leaves room for the removals of an update, or for the earlier documents of a build's batch. */
+    private static final int MAX_DOCUMENT_BYTES = 10 << 20;
+
+    private static final KeyString NO_KEY = new KeyString(new byte[0], new byte[0]);
 
     /** A version of a document, with its keys in the local indexes. */
     public record Image(RawDocument document, List<DocumentKeys> keys) {}
@@ -88,10 +98,19 @@ public final class GlobalIndexChanges {
         if (unchanged.containsAll(keys.keys())) {
             return;
         }
-        Function<KeyString, GlobalIndexEntry> entries = entries(collection, keys.index(), image.document);
+        boolean removes = kind == EntryChanges.Kind.REMOVE;
+        byte[] shardKey = collection.ownership().orElseThrow().key().keyOf(image.document);
+        if (!removes) {
+            checkDocumentLimits(collection, image, shardKey);
+        } else if (!index.readable() && keys.keys().size() > MAX_DOCUMENT_ENTRIES) {
+            return; // The document predates the build, which cannot have indexed it.
+        }
+        Function<KeyString, GlobalIndexEntry> entries = entries(
+                collection, keys.index(), image.document, removes ? GlobalIndexEntry.abbreviate(shardKey) : shardKey);
         for (KeyString key : keys.keys()) {
             if (!unchanged.contains(key)) {
-                EntryChanges.Change change = new EntryChanges.Change(kind, entries.apply(key), key, position);
+                EntryChanges.Change change =
+                        new EntryChanges.Change(kind, entries.apply(key), removes ? NO_KEY : key, position);
                 collected.computeIfAbsent(index, _ -> new ArrayList<>()).add(change);
                 bytes += change.bytes();
                 if (bytes > MAX_BYTES) {
@@ -103,15 +122,53 @@ public final class GlobalIndexChanges {
         }
     }
 
+    private static void checkDocumentLimits(CollectionEntry collection, Image image, byte[] shardKey) {
+        LongSummaryStatistics sizes = collection.globalIndexes().stream()
+                .flatMap(index -> keys(collection, index, image).keys().stream())
+                .mapToLong(key -> EntryChanges.Change.bytes(shardKey, key))
+                .summaryStatistics();
+        if (sizes.getCount() > MAX_DOCUMENT_ENTRIES || sizes.getSum() > MAX_DOCUMENT_BYTES) {
+            throw ErrorCode.TRANSACTION_TOO_LARGE.because(
+                    "Document %.200s of %s needs %d global index entries of %d bytes in total. The limit for one document is %d entries and %d MB.",
+                    new BsonDocument("_id", image.document.get("_id")).toJson(),
+                    collection.namespace(),
+                    sizes.getCount(),
+                    sizes.getSum(),
+                    MAX_DOCUMENT_ENTRIES,
+                    MAX_DOCUMENT_BYTES >> 20);
+        }
+    }
+
+    /** Rejects a change to a local index that this shard needs for a global one. */
+    public static void checkNotGlobal(CollectionEntry collection, IndexEntry index) {
+        // A shard without chunks is not notified when a global index is dropped.
+        if (collection.globalIndexes().stream().anyMatch(global -> global.name().equals(index.name()))
+                && !collection.ownership().orElseThrow().owned().isEmpty()) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "Cannot modify or drop global index %s of %s on one shard. Send the command through a router.",
+                    index.name(), collection.namespace());
+        }
+    }
+
     /** Maps each of a document's keys in a local index to its entry. */
     public static Function<KeyString, GlobalIndexEntry> entries(
             CollectionEntry collection, IndexEntry index, RawDocument document) {
-        ShardKey shardKey = collection.ownership().orElseThrow().key();
+        return entries(
+                collection,
+                index,
+                document,
+                collection.ownership().orElseThrow().key().keyOf(document));
+    }
+
+    private static Function<KeyString, GlobalIndexEntry> entries(
+            CollectionEntry collection, IndexEntry index, RawDocument document, byte[] shardKey) {
         return GlobalIndexEntry.ofDocument(
                         index.isUnique(),
                         document.get("_id"),
-                        GlobalIndexEntry.layoutOf(collection.uuid(), shardKey),
-                        shardKey.keyOf(document))
+                        GlobalIndexEntry.layoutOf(
+                                collection.uuid(),
+                                collection.ownership().orElseThrow().key()),
+                        shardKey)
                 .compose(key -> key.decode(index.definition().descending()));
     }
 

@@ -58,9 +58,14 @@ public record StoredGlobalIndex(BsonDocument document) {
         return new StoredGlobalIndex(document).withSpec(spec);
     }
 
-    /** Returns global indexes for those unique indexes that single shards cannot enforce under a key. */
+    /** Returns global indexes for those unique indexes that single shards cannot enforce under a key. Unless its writes have been {@code drained}, the collection must be on one shard, and the build first waits for them. */
     public static List<StoredGlobalIndex> convert(
-            Namespace collection, ObjectId id, BsonArray indexes, ShardKey key, Optional<String> zone) {
+            Namespace collection,
+            ObjectId id,
+            BsonArray indexes,
+            ShardKey key,
+            Optional<String> zone,
+            boolean drained) {
         List<StoredGlobalIndex> converted = new ArrayList<>();
         for (BsonValue spec : indexes) {
             IndexDefinition index = IndexDefinition.parse(RawDocument.of(spec.asDocument()));
@@ -68,8 +73,9 @@ public record StoredGlobalIndex(BsonDocument document) {
                     && !index.isId()
                     && !ShardedUniqueness.isEnforceable(index, key)) {
                 checkKind(index);
-                converted.add(create(
-                        collection, id.toHexString() + converted.size(), spec.asDocument(), State.BUILDING, zone));
+                StoredGlobalIndex global = create(
+                        collection, id.toHexString() + converted.size(), spec.asDocument(), State.PREPARING, zone);
+                converted.add(drained ? global.in(State.BUILDING) : global.with(ANNOUNCED, BsonBoolean.TRUE));
             }
         }
         return converted;

@@ -362,7 +362,12 @@ public final class ShardCollection implements Coordinator {
     private List<StoredGlobalIndex> converted() {
         return request.conversion
                 .map(option -> StoredGlobalIndex.convert(
-                        request.namespace, request.epoch, prepared.getArray("indexes"), request.key, option.zone()))
+                        request.namespace,
+                        request.epoch,
+                        prepared.getArray("indexes"),
+                        request.key,
+                        option.zone(),
+                        /* drained= */ true))
                 .orElse(List.of());
     }
 

@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
@@ -17,6 +18,7 @@ import org.bson.Document;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,36 @@ class GlobalIndexBuildTest {
         RUNNING_ON_ONE_SHARD,
         RUNNING_ON_BOTH_SHARDS,
         DELAYED_ON_ONE_SHARD
+    }
+
+    @Test
+    void convertingAUniqueIndexWaitsForARunningUpdate(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client()) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase database = client.getDatabase("d");
+                MongoCollection<Document> collection = database.getCollection("c");
+                collection.createIndex(new Document("u", 1), new IndexOptions().unique(true));
+                admin.run("{moveCollection: 'd.c', toShard: 'b'}");
+                collection.insertMany(IntStream.range(0, PER_SHARD)
+                        .mapToObj(i -> new Document("u", 10 * i).append("v", 0))
+                        .toList());
+                CompletableFuture<Long> written = CompletableFuture.supplyAsync(
+                        () -> collection
+                                .updateMany(SLOW_MATCH, Document.parse("{$inc: {u: 1, v: 1}}"))
+                                .getModifiedCount(),
+                        Thread::startVirtualThread);
+                Awaiting.await(() -> collection.countDocuments(Filters.eq("v", 1)) > 0);
+                admin.run("{shardCollection: 'd.c', key: {_id: 1}, globalUniqueIndexes: true}");
+
+                assertThat(written.join()).isEqualTo(PER_SHARD);
+                assertThat(collection.countDocuments(Filters.eq("v", 1))).isEqualTo(PER_SHARD);
+                assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
+            }
+        }
     }
 
     @ParameterizedTest

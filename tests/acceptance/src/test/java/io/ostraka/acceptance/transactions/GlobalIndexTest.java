@@ -30,6 +30,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -117,6 +118,39 @@ class GlobalIndexTest {
         create("{key: {email: 1}, name: 'email_1', global: true}");
         users.insertOne(user(0, 15, IntStream.range(0, 500).boxed().toList()).append("_id", "x".repeat(1 << 20)));
         assertThat(shardsOf("{email: 499}")).containsExactly("shard1");
+    }
+
+    @Test
+    void aDocumentCannotOutgrowItsDelete() {
+        create(EMAIL);
+        users.insertOne(user(0, 0, IntStream.range(0, 60).boxed().toList()).append("k", "k".repeat(100_000)));
+        assertThatThrownBy(() -> users.updateMany(
+                        Filters.empty(),
+                        Updates.pushEach(
+                                "email", IntStream.range(60, 120).boxed().toList())))
+                .hasMessageContaining("limit for one document");
+        assertThat(users.deleteOne(Filters.eq("email", 1)).getDeletedCount()).isOne();
+    }
+
+    @Test
+    @Tag("long")
+    void aDocumentStaysDeletableUnderALargerShardKey() {
+        create(EMAIL + ", {key: {k: 1, large: 1}, name: 'refined'}");
+        users.insertOne(user(0, 0, IntStream.range(0, 200).boxed().toList()).append("large", "x".repeat(100_000)));
+        run("{refineCollectionShardKey: '@.users', key: {k: 1, large: 1}}");
+        assertThat(users.deleteOne(Filters.eq("email", 1)).getDeletedCount()).isOne();
+    }
+
+    @Test
+    @Tag("long")
+    void aBuildFailsOnADocumentWithTooManyEntriesInAllIndexes() {
+        create(EMAIL + ", {key: {tags: 1}, name: 'tags'}");
+        users.insertOne(
+                user(0, 0, 0).append("tags", IntStream.range(0, 10_000).boxed().toList()));
+        assertThatThrownBy(() -> create("{key: {tags: 1}, name: 'tags', global: true}"))
+                .hasMessageContaining("needs 10001 global index entries");
+        assertThat(users.find().hintString("tags")).hasSize(1);
+        assertThat(users.deleteOne(Filters.eq("email", 0)).getDeletedCount()).isOne();
     }
 
     @Test
@@ -376,6 +410,10 @@ class GlobalIndexTest {
                 ClientSession session = shard.startSession()) {
             MongoCollection<Document> direct =
                     shard.getDatabase(database.getName()).getCollection("users");
+            assertThatThrownBy(() -> direct.dropIndex("email_1")).hasMessageContaining("through a router");
+            assertThatThrownBy(() -> shard.getDatabase(database.getName())
+                            .runCommand(Document.parse("{collMod: 'users', index: {name: 'email_1', hidden: true}}")))
+                    .hasMessageContaining("through a router");
             direct.updateOne(Filters.eq("_id", 1), Updates.set("other", 1));
             assertThatThrownBy(() -> direct.deleteMany(new Document())).hasMessageContaining("through a router");
             session.startTransaction();

@@ -93,6 +93,7 @@ final class GlobalIndexJob {
                 if (index.has(StoredGlobalIndex.DROP)) {
                     enter(State.REMOVING);
                 } else if (index.has(StoredGlobalIndex.ANNOUNCED)) {
+                    createEntries();
                     // A multi-document write that began without the index can neither maintain it nor be repeated.
                     callOwners(new RefreshPlacementRequest(namespace, false).toBson());
                     callOwners(new BarrierRequest(namespace, /* multiWrites= */ true).toBson());

@@ -6,6 +6,7 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
 import io.ostraka.command.transaction.GlobalIndexRequests.ScanPosition;
 import io.ostraka.command.transaction.GlobalIndexWorker;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -13,6 +14,8 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
@@ -137,7 +140,7 @@ public final class GlobalIndexService implements AutoCloseable {
                 lastError.set("");
             } catch (CommandException e) {
                 operation.checkAlive();
-                if (failsBuild(index, e)) {
+                if (failsBuild(collection, index, e)) {
                     failure = Optional.of(e);
                     catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE));
                 } else {
@@ -158,17 +161,22 @@ public final class GlobalIndexService implements AutoCloseable {
     }
 
     /** A converted index never gives up, because its local index would stay without being enforced across shards. */
-    private static boolean failsBuild(StoredGlobalIndex index, CommandException error) {
+    private static boolean failsBuild(CollectionRow collection, StoredGlobalIndex index, CommandException error) {
+        IndexDefinition definition = IndexDefinition.parse(RawDocument.of(index.spec()));
+        boolean converted = !index.has(StoredGlobalIndex.DROP_LOCAL)
+                && definition.unique()
+                && !definition.isId()
+                && !ShardedUniqueness.isEnforceable(definition, collection.key());
         return !index.has(StoredGlobalIndex.DROP)
                 && switch (index.state()) {
                     case PREPARING ->
-                        error.code().kind() == ErrorCode.Kind.USER
+                        !(converted && index.has(StoredGlobalIndex.ANNOUNCED))
+                                && error.code().kind() == ErrorCode.Kind.USER
                                 && error.code() != ErrorCode.LOCK_TIMEOUT
                                 && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED;
                     case BUILDING ->
                         error.code() == ErrorCode.DUPLICATE_KEY
-                                || (error.code() == ErrorCode.TRANSACTION_TOO_LARGE
-                                        && index.has(StoredGlobalIndex.DROP_LOCAL));
+                                || (error.code() == ErrorCode.TRANSACTION_TOO_LARGE && !converted);
                     case READY, DROPPING, REMOVING -> false;
                 };
     }

@@ -357,7 +357,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         services.ids().objectId(),
                         new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)),
                         key,
-                        option.zone()))
+                        option.zone(),
+                        /* drained= */ false))
                 .orElse(List.of());
         services.driver().settleMoves(request.namespace);
         boolean done = services.changes()
