@@ -12,6 +12,8 @@ import io.ostraka.lab.simulation.QueryRouting;
 import java.util.Collections;
 import java.util.List;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.bson.Document;
 import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.NullMarked;
@@ -185,7 +187,16 @@ public final class JsonReport {
     }
 
     static Document zone(String name, BsonDocument min, BsonDocument max) {
-        return new Document("zone", name).append("min", min).append("max", max);
+        return new Document("zone", name).append("min", exact(min)).append("max", exact(max));
+    }
+
+    /** Relaxed JSON would lose the type of a small hash, and JavaScript the precision of a large one. */
+    private static BsonDocument exact(BsonDocument bound) {
+        BsonDocument copy = bound.clone();
+        copy.replaceAll((_, value) -> value instanceof BsonInt64 number
+                ? new BsonDocument("$numberLong", new BsonString(Long.toString(number.getValue())))
+                : value);
+        return copy;
     }
 
     static double round(double value) {
