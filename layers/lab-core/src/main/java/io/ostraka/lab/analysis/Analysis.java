@@ -80,8 +80,7 @@ public record Analysis(
             keys.addAll(CandidateGenerator.generate(data.sample(), data.collection(), usage, scenario.tenant()));
         }
         Map<ShardKey, String> rejected = new LinkedHashMap<>();
-        keys.forEach(key -> KeyRules.violation(key, data.sample(), data.collection())
-                .ifPresent(reason -> rejected.put(key, reason)));
+        keys.forEach(key -> KeyRules.violation(key, data).ifPresent(reason -> rejected.put(key, reason)));
         keys.removeAll(rejected.keySet());
         keys.forEach(key -> KeyRules.conflictingIndexes(key, data.collection(), scenario.target())
                 .forEach(index -> rejected.putIfAbsent(key, KeyRules.describeConflict(index))));

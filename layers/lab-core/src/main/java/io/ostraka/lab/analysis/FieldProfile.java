@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ final class FieldProfile {
     private final Set<Integer> valueHashes = new HashSet<>();
     private int present;
     private final Map<ValueKind, Integer> kinds = new EnumMap<>(ValueKind.class);
+    private final BitSet uuidFirstBytes = new BitSet();
     private int fractions;
     private long bytes;
 
@@ -79,6 +81,7 @@ final class FieldProfile {
         hash.update(new RawBuilder().element(field).build().toByteArray());
         valueHashes.add((int) hash.getValue());
         kinds.merge(ValueKind.of(value), 1, Integer::sum);
+        ValueKind.uuid(value).ifPresent(uuid -> uuidFirstBytes.set((int) (uuid.getMostSignificantBits() >>> 56)));
         fractions +=
                 value.isDecimal128() || (value.isDouble() && value.asDouble().getValue() % 1 != 0) ? 1 : 0;
     }
@@ -116,7 +119,12 @@ final class FieldProfile {
                         || (distinct() >= 0.2 * present
                                 && fractions == 0
                                 && share(ValueKind.TEXT) < 0.5
-                                && !is(ValueKind.RANDOM_ID)));
+                                && !isRandom()));
+    }
+
+    /** Returns whether the values are random UUIDs. Ordered ones can claim version 4, but start with a time. */
+    boolean isRandom() {
+        return is(ValueKind.RANDOM_ID) && uuidFirstBytes.cardinality() >= Math.min(distinct(), 256) / 2;
     }
 
     boolean isUnique() {

@@ -42,15 +42,16 @@ final class Imports {
         }
         long duration = times[times.length - 1] - times[0];
         int window = Math.max(1, times.length / WINDOWS);
+        // Bit i joins documents i and i + 1, so the runs of a recurring job stay separate bursts.
         BitSet bursts = new BitSet();
         for (int i = 0; i + window < times.length; i++) {
             if (duration < MAX_DURATION_MILLIS || times[i + window] - times[i] < duration / WINDOWS / MIN_RATE_FACTOR) {
-                bursts.set(i, i + window + 1);
+                bursts.set(i, i + window);
             }
         }
         List<Span> spans = new ArrayList<>();
         for (int from = bursts.nextSetBit(0); from >= 0; from = bursts.nextSetBit(bursts.nextClearBit(from))) {
-            int to = bursts.nextClearBit(from);
+            int to = bursts.nextClearBit(from) + 1;
             Optional<String> field = sortField(documents.subList(from, to), fields);
             if (field.isPresent()) {
                 spans.add(new Span(from, to, field.get()));

@@ -107,7 +107,7 @@ final class InsertionOrder {
             return true;
         }
         return !declared
-                && field.mayRise()
+                && (field.mayRise() || (field.isUnique() && !field.isRandom()))
                 && (!certain || field.path().equals("_id") || (field.isTime() && nameRank(field) < 2));
     }
 

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
@@ -25,7 +26,19 @@ public final class KeyRules {
     private KeyRules() {}
 
     /** Returns a reason that no change to the indexes can remove. */
-    static Optional<String> violation(ShardKey key, Sample sample, CollectionInfo collection) {
+    static Optional<String> violation(ShardKey key, Dataset data) {
+        Sample sample = data.sample();
+        CollectionInfo collection = data.collection();
+        if (data.outTarget() && collection.currentKey().isEmpty()) {
+            return Optional.of(
+                    "the workload writes it with $out, which fails on a sharded collection; use $merge first");
+        }
+        if (collection.collation().isPresent()
+                && key.fields().equals(List.of("_id"))
+                && !key.isHashed(0)
+                && !collection.isShardedBy(key)) {
+            return Optional.of("the _id index has the collection's collation, and a shard key needs the simple one");
+        }
         if (BsonBoolean.TRUE.equals(collection.options().get("capped"))) {
             return Optional.of("a capped collection cannot be sharded");
         }

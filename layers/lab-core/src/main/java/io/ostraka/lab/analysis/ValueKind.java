@@ -104,7 +104,7 @@ enum ValueKind {
                 : OptionalLong.empty();
     }
 
-    private static Optional<UUID> uuid(BsonValue value) {
+    static Optional<UUID> uuid(BsonValue value) {
         byte[] bytes = value.isBinary() ? value.asBinary().getData() : new byte[0];
         if (value.isString()) {
             Matcher text = UUID_TEXT.matcher(value.asString().getValue());

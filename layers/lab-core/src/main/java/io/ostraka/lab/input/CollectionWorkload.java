@@ -76,6 +76,10 @@ final class CollectionWorkload {
                         millis -> diagnostics.note(
                                 "The queries come from a slow-query log or the profiler, and the fastest took " + millis
                                         + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias."));
+        if (reader.profiledWithoutSession()) {
+            diagnostics.note(
+                    "The profiler does not link updates and deletes to their transactions, so more transactions may span shards than reported. Pass a log with --queries to count them.");
+        }
         long omitted = reader.unattributed()
                 + workloads.stream().mapToLong(CollectionWorkload::incomplete).sum();
         if (omitted > 0) {

@@ -84,7 +84,15 @@ public final class DatabaseWorkload {
     public Dataset dataset(CollectionInfo collection, Sample sample) {
         CollectionWorkload workload = of(collection.namespace().collection());
         return new Dataset(
-                collection, sample, workload.queries(), workload.total(), workload.inserts(), Map.of(), 0, List.of());
+                collection,
+                sample,
+                workload.queries(),
+                workload.total(),
+                workload.inserts(),
+                reader.isOutTarget(collection.namespace()),
+                Map.of(),
+                0,
+                List.of());
     }
 
     private CollectionWorkload of(String collection) {

@@ -1,6 +1,7 @@
 package io.ostraka.lab.input;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class LogReader {
     }
 
     private static final int MAX_CONNECTIONS = 100_000;
+    private static final int MAX_OUT_TARGETS = 10_000;
     private static final BsonString EMPTY = new BsonString("");
     private static final List<String> DATA_COMMANDS = List.of(
             "find",
@@ -75,6 +77,8 @@ public final class LogReader {
     /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
     private final Set<String> loggedStatements = new HashSet<>();
 
+    private final Set<String> outTargets = new HashSet<>();
+    private boolean profiledWithoutSession;
     private long records;
     private long unattributed;
     private BsonDocument attributes = new BsonDocument();
@@ -156,11 +160,12 @@ public final class LogReader {
         if (command.containsKey("$truncated")) {
             addStatement(type, namespace, command, command, true);
         } else if (isStatement(type) && (command.containsKey("q") || command.containsKey("filter"))) {
+            profiledWithoutSession |= operation.containsKey("op") && !command.containsKey("lsid");
             addStatement(type.equals("update") ? "update" : "delete", namespace, command, command, truncated);
         } else {
             String name = commandName(command);
             boolean withoutStatements =
-                    (name.equals("update") || name.equals("delete")) && !command.containsKey(name + "s");
+                    (name.equals("update") || name.equals("delete")) && !command.isArray(name + "s");
             addCommand(name, namespace, command, truncated || withoutStatements);
         }
     }
@@ -171,6 +176,7 @@ public final class LogReader {
         }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
         String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
+        noteOutTarget(database, command);
         if (name.equals("bulkWrite")) {
             addBulkWrite(command, truncated);
         } else if (!truncated && (name.equals("update") || name.equals("delete"))) {
@@ -178,6 +184,19 @@ public final class LogReader {
                     .forEach(statement -> addStatement(name, namespace, statement.asDocument(), command, false));
         } else if (DATA_COMMANDS.contains(name)) {
             addStatement(name.equals("findandmodify") ? "findAndModify" : name, namespace, command, command, truncated);
+        }
+    }
+
+    private void noteOutTarget(String database, BsonDocument command) {
+        if (outTargets.size() < MAX_OUT_TARGETS
+                && command.get("pipeline") instanceof BsonArray stages
+                && !stages.isEmpty()
+                && stages.getLast() instanceof BsonDocument last) {
+            if (last.get("$out") instanceof BsonDocument target) {
+                outTargets.add(text(target, "db") + "." + text(target, "coll"));
+            } else if (last.isString("$out")) {
+                outTargets.add(database + "." + text(last, "$out"));
+            }
         }
     }
 
@@ -224,6 +243,15 @@ public final class LogReader {
 
     private static String text(BsonDocument document, String field) {
         return document.getString(field, EMPTY).getValue();
+    }
+
+    boolean isOutTarget(Namespace namespace) {
+        return outTargets.contains(namespace.toString()) || outTargets.contains("." + namespace.collection());
+    }
+
+    /** Returns whether the profiler recorded writes whose transaction, if any, is unknown. */
+    boolean profiledWithoutSession() {
+        return profiledWithoutSession;
     }
 
     long records() {

@@ -89,6 +89,7 @@ public final class QuerySampler {
                 workload.queries(),
                 workload.total(),
                 workload.inserts(),
+                reader.isOutTarget(collection.namespace()),
                 own,
                 diagnostics.skipped(),
                 diagnostics.notes());

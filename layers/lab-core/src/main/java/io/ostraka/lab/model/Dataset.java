@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param totalQueries the number of queries that {@code queries} was drawn from
  * @param inserts the number of documents inserted beside these queries; zero if the source records no inserts
+ * @param outTarget whether an aggregation replaces the collection with {@code $out}
  * @param transactions the logged transactions that use the collection, counted by shape
  * @param skippedRecords the number of unreadable lines or records
  * @param notes limits of the input that the report must state
@@ -20,15 +21,18 @@ public record Dataset(
         List<Query> queries,
         long totalQueries,
         long inserts,
+        boolean outTarget,
         Map<TransactionShape, Long> transactions,
         long skippedRecords,
         List<String> notes) {
 
     public Dataset with(Sample documents, List<Query> workload) {
-        return new Dataset(collection, documents, workload, totalQueries, inserts, transactions, skippedRecords, notes);
+        return new Dataset(
+                collection, documents, workload, totalQueries, inserts, outTarget, transactions, skippedRecords, notes);
     }
 
     public Dataset withCollection(CollectionInfo replacement) {
-        return new Dataset(replacement, sample, queries, totalQueries, inserts, transactions, skippedRecords, notes);
+        return new Dataset(
+                replacement, sample, queries, totalQueries, inserts, outTarget, transactions, skippedRecords, notes);
     }
 }

@@ -7,6 +7,7 @@ import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.simulation.PinnedRange;
 import java.util.ArrayList;
@@ -37,9 +38,13 @@ final class ShellCommands {
     private final String collation;
     private final String arguments;
 
+    /** MongoDB defines the zones and the refined key of a time series on its buckets. */
+    private final boolean usesBuckets;
+
     ShellCommands(Analysis analysis, Candidate candidate) {
         this.candidate = candidate;
         collection = analysis.data().collection();
+        usesBuckets = collection.isTimeSeries() && analysis.scenario().target() == Product.MONGODB;
         conflicts = KeyRules.conflictingIndexes(
                 candidate.key(), collection, analysis.scenario().target());
         namespace = Formats.quote(collection.namespace().toString());
@@ -63,7 +68,7 @@ final class ShellCommands {
             return List.of("// The collection already has this shard key.");
         }
         List<String> lines = new ArrayList<>();
-        createIndex().ifPresent(lines::add);
+        prepareIndex().ifPresent(lines::add);
         if (collection.currentKey().isEmpty()) {
             lines.add("db.adminCommand({shardCollection: " + arguments + collation
                     + (conflicts.isEmpty() ? "" : ", globalUniqueIndexes: true") + "});");
@@ -71,7 +76,9 @@ final class ShellCommands {
             conflicts.forEach(index -> lines.add(makeGlobal(index)));
             lines.add(
                     collection.isRefinedBy(candidate.key())
-                            ? "db.adminCommand({refineCollectionShardKey: " + arguments + "});"
+                            ? "db.adminCommand({refineCollectionShardKey: " + namespace + ", key: "
+                                    + Formats.shellArgument(
+                                            stored(candidate.key().pattern())) + "});"
                             : reshard(""));
         }
         return lines;
@@ -137,8 +144,37 @@ final class ShellCommands {
     }
 
     String zoneRange(BsonDocument min, BsonDocument max, String zone) {
-        return "sh.updateZoneKeyRange(" + namespace + ", " + literal(min) + ", " + literal(max) + ", "
+        String target = usesBuckets
+                ? Formats.quote(collection.namespace().database() + ".system.buckets."
+                        + collection.namespace().collection())
+                : namespace;
+        BsonDocument end = max;
+        if (usesBuckets && max.containsKey(timeField())) {
+            // MongoDB accepts only MinKey for the time, so the range ends at the start of the next string.
+            String field = min.getFirstKey();
+            end = min.clone().append(field, new BsonString(min.getString(field).getValue() + '\0'));
+        }
+        return "sh.updateZoneKeyRange(" + target + ", " + literal(stored(min)) + ", " + literal(stored(end)) + ", "
                 + Formats.quote(zone) + ");";
+    }
+
+    private String timeField() {
+        return collection
+                .options()
+                .getDocument("timeseries")
+                .getString("timeField")
+                .getValue();
+    }
+
+    /** Gives a key or a bound the field names of the target's sharding catalog. */
+    private BsonDocument stored(BsonDocument key) {
+        if (!usesBuckets) {
+            return key;
+        }
+        BsonDocument renamed = new BsonDocument();
+        key.forEach((field, value) -> renamed.put(
+                field.equals(timeField()) ? "control.min." + field : field.replaceFirst("^[^.]+", "meta"), value));
+        return renamed;
     }
 
     /** Returns a JavaScript expression that keeps a value's type and precision. */
@@ -169,17 +205,21 @@ final class ShellCommands {
                 + Formats.quote(collection.namespace().collection()) + ")";
     }
 
-    private Optional<String> createIndex() {
+    private Optional<String> prepareIndex() {
         // The listing does not show whether a longer index is multikey, so only an exact match counts.
         List<BsonDocument> samePattern = collection.indexes().stream()
                 .filter(index ->
                         index.getDocument("key").size() == candidate.key().size()
                                 && candidate.key().isSupportedBy(index.getDocument("key")))
                 .toList();
-        if (samePattern.stream()
-                .anyMatch(index -> Collections.disjoint(
-                        index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))) {
-            return Optional.empty();
+        Optional<BsonDocument> usable = samePattern.stream()
+                .filter(index ->
+                        Collections.disjoint(index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))
+                .findFirst();
+        if (usable.isPresent()) {
+            return usable.filter(index -> BsonBoolean.TRUE.equals(index.get("hidden")))
+                    .map(index ->
+                            handle() + ".unhideIndex(" + literal(index.get("name", index.getDocument("key"))) + ");");
         }
         String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
         return Optional.of(handle() + ".createIndex("

@@ -210,6 +210,26 @@ class AdviceTest {
         assertThat(run.out()).contains("order is uncertain", "--time");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"9a0#-0000-4000-8000-000000000000", "#@mail.example"})
+    void hashesARisingIdThatLooksRandomOrLikeText(String form) throws IOException {
+        IntFunction<String> id =
+                i -> "_id: '" + form.replace("#", String.valueOf(10_000 + i * 1_237 % DOCUMENTS)) + "'";
+        assertThat(analyze(id, i -> find(id.apply(i))).bestKey()).isEqualTo("{_id: 'hashed'}");
+    }
+
+    @Test
+    void doesNotTakeANightlyJobForAnImport() throws IOException {
+        String key = "{run: 1, _id: 1}";
+        assertThat(analyze(
+                                i -> "_id: " + objectId(i / 200 * 86_400, i) + ", run: " + i / 200,
+                                i -> find("run: " + i % 20),
+                                "--key",
+                                key)
+                        .problems(key))
+                .contains("hot shard");
+    }
+
     @Test
     void ignoresTheOrderOfASortedImport() throws IOException {
         LabRun run = analyze(

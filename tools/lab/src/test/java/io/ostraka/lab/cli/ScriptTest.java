@@ -1,0 +1,69 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that a plan's script respects the restrictions of MongoDB 8.0. */
+class ScriptTest {
+    @TempDir
+    Path directory;
+
+    private String script(String metadata, String query, String option) throws IOException {
+        try (OutputStream out = Files.newOutputStream(directory.resolve("c.bson"))) {
+            for (int i = 0; i < 1_000; i++) {
+                UUID id = UUID.nameUUIDFromBytes(new byte[] {(byte) i, (byte) (i >> 8)});
+                out.write(RawDocument.of(BsonDocument.parse(
+                                "{_id: '" + id + "', t: {$date: " + i + "}, m: {region: 'r" + i % 2 + "'}}"))
+                        .toByteArray());
+            }
+        }
+        Files.writeString(directory.resolve("c.metadata.json"), metadata);
+        Path log = Files.writeString(directory.resolve("app.log"), query);
+        LabRun run = LabRun.of(
+                "--database=shop", "--dump", directory, "--queries", log, "--target=mongodb", "--json", option);
+        assertThat(run.err()).doesNotContain("skipped");
+        return String.join("\n", run.json().getList("script", String.class));
+    }
+
+    @Test
+    void leavesTheTargetOfOutUnsharded() throws IOException {
+        assertThat(script("{}", "{aggregate: 'other', pipeline: [{$out: 'c'}]}", "--shards=2"))
+                .doesNotContain("shardCollection");
+    }
+
+    @Test
+    void hashesACollatedIdAndUnhidesItsIndex() throws IOException {
+        assertThat(script(
+                        "{options: {collation: {locale: 'en'}}, indexes: [{name: 'h', key: {_id: 'hashed'}, hidden: true}]}",
+                        "{find: 'c', filter: {_id: 'a'}, collation: {locale: 'simple'}}",
+                        "--shards=2"))
+                .contains("unhideIndex(\"h\")", "key: {_id: \"hashed\"}");
+    }
+
+    @Test
+    void definesTimeSeriesZonesOnBuckets() throws IOException {
+        assertThat(script(
+                        "{options: {timeseries: {timeField: 't', metaField: 'm'}}}",
+                        "{find: 'c', filter: {t: {$date: 5}}}",
+                        "--zone-by=m.region"))
+                .contains("shop.system.buckets.c", "{\"meta.region\": \"r0\\u0000\", \"control.min.t\": MinKey()}");
+    }
+
+    @Test
+    void readsABatchThatWasLoggedAsACount() throws IOException {
+        assertThat(script(
+                        "{}",
+                        "{msg: 'Slow query', attr: {ns: 'shop.$cmd', command: {update: 'c', updates: 9}}}",
+                        "--shards=2"))
+                .contains("shardCollection");
+    }
+}
