@@ -102,14 +102,21 @@ public final class PlanReport extends Report {
 
     private static List<String> warnings(ShardedCollection collection) {
         Candidate candidate = collection.choice().candidate();
+        Stream<String> overload = collection.choice().load() > 1
+                        && !collection.choice().globalUnique().isEmpty()
+                ? Stream.of(
+                        "with its global indexes, the busiest shard gets more requests than without sharding; shard it only if its data needs the space.")
+                : Stream.empty();
         // Broadcasts are listed with their remedies.
-        return Stream.concat(
+        return Stream.of(
+                        overload,
                         candidate.problems().stream()
                                 .filter(cost -> !cost.name().equals("scatter-gather"))
                                 .map(cost -> cost.explanation() + "."),
                         collection.zoned()
-                                ? Stream.empty()
+                                ? Stream.<String>empty()
                                 : Advice.dominantValues(collection.analysis(), candidate).stream())
+                .flatMap(Function.identity())
                 .toList();
     }
 

@@ -12,12 +12,16 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a plan's script respects the restrictions of MongoDB 8.0. */
+/** Checks that a plan's script respects the restrictions and costs of its target. */
 class ScriptTest {
     @TempDir
     Path directory;
 
     private String script(String metadata, String query, String option) throws IOException {
+        return String.join("\n", plan(metadata, query, "mongodb", option).json().getList("script", String.class));
+    }
+
+    private LabRun plan(String metadata, String query, String target, String option) throws IOException {
         try (OutputStream out = Files.newOutputStream(directory.resolve("c.bson"))) {
             for (int i = 0; i < 1_000; i++) {
                 UUID id = UUID.nameUUIDFromBytes(new byte[] {(byte) i, (byte) (i >> 8)});
@@ -29,9 +33,20 @@ class ScriptTest {
         Files.writeString(directory.resolve("c.metadata.json"), metadata);
         Path log = Files.writeString(directory.resolve("app.log"), query);
         LabRun run = LabRun.of(
-                "--database=shop", "--dump", directory, "--queries", log, "--target=mongodb", "--json", option);
+                "--database=shop", "--dump", directory, "--queries", log, "--target=" + target, "--json", option);
         assertThat(run.err()).doesNotContain("skipped");
-        return String.join("\n", run.json().getList("script", String.class));
+        return run;
+    }
+
+    @Test
+    void warnsWhenGlobalIndexesCostMoreThanShardingSaves() throws IOException {
+        assertThat(plan(
+                                "{indexes: [{key: {a: 1}, unique: true}, {key: {t: 1}, unique: true}]}",
+                                "{insert: 'c'}",
+                                "ostraka",
+                                "--shards=2")
+                        .out())
+                .contains("more requests than without sharding");
     }
 
     @Test
