@@ -139,7 +139,7 @@ final class ClusterListing {
     private BsonArray shards(
             Namespace namespace, DatabaseContents contents, Optional<BsonDocument> placed, Operation operation) {
         Set<ShardId> shards = placed.isPresent()
-                ? services.cache().get(namespace, operation).shards()
+                ? services.cache().latest(namespace, operation).shards()
                 : Set.of(contents.database().primary());
         return new BsonArray(shards.stream()
                 .sorted()

@@ -6,6 +6,7 @@ import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * {@code findAndModify} on a cluster: on the shard the query names, or where a document was picked for it, the first in
@@ -116,7 +118,10 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         if (routing.table().isEmpty()) {
             return Optional.of(routing.primary());
         }
-        Optional<ShardId> owner = Targeter.ownerByEquality(routing.table().get(), filter);
+        Optional<ShardId> owner = byShardKey(
+                routing,
+                operation,
+                () -> Targeter.ownerByEquality(routing.table().get(), filter));
         if (owner.isPresent() && routing.collation(request.collation()).isSimple()) {
             return owner;
         }
@@ -142,7 +147,18 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
                 .put("1", id)
                 .close()
                 .close();
-        return toShard(command, routing, table.ownerOf(table.key().keyOf(document)), operation);
+        ShardId owner =
+                byShardKey(routing, operation, () -> table.ownerOf(table.key().keyOf(document)));
+        return toShard(command, routing, owner, operation);
+    }
+
+    /** Targets by the cached shard key, and reports stale routing if a former key rejects the request. */
+    private <T> T byShardKey(Routing routing, Operation operation, Supplier<T> targeting) {
+        try {
+            return targeting.get();
+        } catch (CommandException error) {
+            throw services.cache().staleKeyError(routing, operation).orElse(error);
+        }
     }
 
     private static ShardRequest toShard(RawBuilder command, Routing routing, ShardId shard, Operation operation) {

@@ -16,6 +16,7 @@ import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
@@ -96,9 +97,13 @@ final class IndexCommands {
             Routing routing = services.cache().orCreated(found, operation);
             if (routing.isSharded()) {
                 ShardKey key = routing.table().orElseThrow().key();
-                request.indexes().stream()
-                        .filter(index -> !isGlobal(index, namespace, operation))
-                        .forEach(index -> checkUnique(key, routing, index));
+                try {
+                    request.indexes().stream()
+                            .filter(index -> !isGlobal(index, namespace, operation))
+                            .forEach(index -> checkUnique(key, routing, index));
+                } catch (CommandException error) {
+                    throw services.cache().staleKeyError(routing, operation).orElse(error);
+                }
             }
             return change(routing, operation);
         });

@@ -88,7 +88,7 @@ final class OutputOnCluster implements OutputDestination {
     @Override
     public Optional<BsonDocument> options(Namespace namespace, Operation operation) {
         return services.retry()
-                .run(
+                .runOnLatest(
                         namespace,
                         operation,
                         routing -> routing.isNowhere() ? Optional.empty() : moved.options(routing, operation));
@@ -102,7 +102,7 @@ final class OutputOnCluster implements OutputDestination {
 
     @Override
     public void createLike(Namespace temporary, Namespace target, Operation operation) {
-        var _ = services.retry().run(target, operation, found -> {
+        var _ = services.retry().runOnLatest(target, operation, found -> {
             Routing routing = services.cache().orCreated(found, operation);
             if (routing.isSharded()) {
                 throw NAMESPACE_CANNOT_BE_SHARDED.because(
@@ -152,7 +152,7 @@ final class OutputOnCluster implements OutputDestination {
     @Override
     public List<FieldPath> shardKey(Namespace target, Operation operation) {
         return services.retry()
-                .run(
+                .runOnLatest(
                         target,
                         operation,
                         routing -> routing.isSharded()

@@ -276,7 +276,7 @@ final class StatsCommands {
         if (ConfigPassage.concerns(namespace.database())) {
             return config.run(operation, true);
         }
-        return services.retry().run(namespace, operation, routing -> {
+        return services.retry().runOnLatest(namespace, operation, routing -> {
             if (routing.isSharded() && routing.shards().size() > 1) {
                 throw ILLEGAL_OPERATION.because(
                         "Cannot run splitVector on '%s' through a router: the collection is on several shards. Run it on each shard.",

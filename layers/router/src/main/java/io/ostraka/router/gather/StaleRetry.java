@@ -65,6 +65,12 @@ public final class StaleRetry {
         }
     }
 
+    /** Refreshes the routing first, for an attempt that decides something before any shard has checked its version. */
+    public <T> T runOnLatest(Namespace namespace, Operation operation, Function<Routing, T> attempt) {
+        var _ = cache.latest(namespace, operation);
+        return run(namespace, operation, attempt);
+    }
+
     private <T> T runAt(Namespace namespace, BsonTimestamp time, Operation operation, Function<Routing, T> attempt) {
         times.checkReadConcern(operation); // The config servers trust the time.
         try {

@@ -5,6 +5,8 @@ import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
@@ -43,6 +45,9 @@ public final class RoutingCache {
 
     /** How long an operation waits while another one asks for the same collection. */
     private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
+
+    /** Limits the delay of a shard key error while the config servers are down. */
+    private static final long KEY_CHECK_TIMEOUT_MILLIS = 1_000;
 
     private final ConfigServers config;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
@@ -229,6 +234,28 @@ public final class RoutingCache {
     /** Refreshes a collection's routing without counting a stale routing error. */
     public Routing latest(Namespace namespace, Operation operation) {
         return refresh(entry(namespace), namespace, Optional.of(get(namespace, operation)), operation);
+    }
+
+    /**
+     * Returns {@code StaleConfig} if the config servers report that a routing's shard key was replaced. Call this before
+     * rejecting a write by its key: the write reaches no shard, so no shard can report stale routing.
+     */
+    public Optional<CommandException> staleKeyError(Routing routing, Operation operation) {
+        Operation check = Operation.ofProcess(
+                operation.command(), "admin", operation.deadline().atMost(KEY_CHECK_TIMEOUT_MILLIS));
+        try {
+            if (routing.table().isEmpty()
+                    || generation(routing).equals(generation(latest(routing.namespace(), check)))) {
+                return Optional.empty();
+            }
+        } catch (CommandException unreachable) {
+            return Optional.empty(); // The caller reports its own error.
+        }
+        return Optional.of(ErrorCode.STALE_CONFIG.because("The shard key of '%s' has changed", routing.namespace()));
+    }
+
+    private static Optional<Generation> generation(Routing routing) {
+        return routing.table().map(table -> table.highest().generation());
     }
 
     /** Whether each shard owns all of {@code foreign} that has one of its own first key values in {@code local}. */

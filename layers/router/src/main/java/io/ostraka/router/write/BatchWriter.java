@@ -52,6 +52,10 @@ public final class BatchWriter {
     private final IndexedInserts indexedInserts;
     private final Map<Integer, CrossShardStatement> crossShard = new HashMap<>();
     private int refreshes;
+    /** The value of {@code refreshes} when {@code staleKey} was fetched. */
+    private int keyCheckedAt = -1;
+
+    private Optional<CommandException> staleKey = Optional.empty();
     private final Set<ShardId> asked = new HashSet<>();
 
     /** @param counts whether the answer tells {@code nModified} */
@@ -240,8 +244,21 @@ public final class BatchWriter {
         try {
             return statements.route(index, routing);
         } catch (CommandException wrong) {
-            return StaleRetry.isStale(wrong) ? new Route.Again(wrong) : new Route.Refused(wrong);
+            CommandException error = confirmKeyError(wrong);
+            return StaleRetry.isStale(error) ? new Route.Again(error) : new Route.Refused(error);
         }
+    }
+
+    /** Replaces an error that a former shard key may have caused. Asks the config servers once per routing. */
+    private CommandException confirmKeyError(CommandException error) {
+        if (error.code() != ErrorCode.SHARD_KEY_NOT_FOUND && error.code() != ErrorCode.BAD_VALUE) {
+            return error;
+        }
+        if (keyCheckedAt != refreshes) {
+            staleKey = services.cache().staleKeyError(routing, operation);
+            keyCheckedAt = refreshes;
+        }
+        return staleKey.orElse(error);
     }
 
     private void send(List<ShardBatch> batches) {

@@ -1,0 +1,89 @@
+package io.ostraka.acceptance.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.FindOneAndUpdateOptions;
+import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.ClusterByHand;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Covers the decisions that a router takes before any shard has checked its routing. */
+@NullMarked
+@Tag("long")
+class StaleShardKeyTest {
+    @Test
+    void aRouterThatMissedAReshardingUsesTheCurrentLayout(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient other = MongoClients.create("mongodb://" + cluster.startRouter())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                admin.run("{shardCollection: 'd.c', key: {a: 1}}");
+                checkWrites(admin, other.getDatabase("d"));
+                checkOutput(admin, other.getDatabase("d"));
+            }
+        }
+    }
+
+    private static void checkWrites(Admin admin, MongoDatabase database) {
+        MongoCollection<Document> stale = database.getCollection("c");
+        stale.insertOne(Document.parse("{_id: 1, a: 1, b: 1}"));
+        reshard(admin, "b");
+        aggregate(database, "{$documents: [{_id: 1, a: 2, b: 1}]}", "{$merge: {into: 'c', whenNotMatched: 'discard'}}");
+        assertThat(stale.find()).containsExactly(Document.parse("{_id: 1, a: 2, b: 1}"));
+
+        reshard(admin, "c");
+        stale.insertOne(Document.parse("{b: [1], e: 1}"));
+        assertThatThrownBy(() -> stale.insertOne(Document.parse("{c: [1]}"))).hasMessageContaining("array values");
+
+        reshard(admin, "d");
+        stale.findOneAndUpdate(new Document("e", 2), Updates.push("c", 1), new FindOneAndUpdateOptions().upsert(true));
+        assertThat(stale.countDocuments()).isEqualTo(3);
+
+        reshard(admin, "e");
+        stale.createIndex(Document.parse("{e: 1, f: 1}"), new IndexOptions().unique(true));
+    }
+
+    private static void checkOutput(Admin admin, MongoDatabase database) {
+        admin.run("{unshardCollection: 'd.c', toShard: 'b'}");
+        aggregate(database, "{$documents: [{_id: 7}]}", "{$out: 'c'}");
+        assertThat(database.getCollection("c").find()).containsExactly(new Document("_id", 7));
+
+        admin.run("{moveCollection: 'd.c', toShard: 'a'}");
+        assertThatThrownBy(() -> aggregate(
+                        database, "{$documents: []}", "{$out: {db: 'd', coll: 'c', timeseries: {timeField: 't'}}}"))
+                .hasMessageContaining("7268700");
+        assertThat(database.getCollection("c").find()).containsExactly(new Document("_id", 7));
+
+        admin.run("{moveCollection: 'd.c', toShard: 'b'}");
+        assertThat(database.aggregate(List.of(Document.parse("{$listClusterCatalog: {shards: true}}"))))
+                .flatExtracting(row -> row.getList("shards", String.class))
+                .containsExactly("b");
+    }
+
+    private static void reshard(Admin admin, String field) {
+        admin.run(new Document("reshardCollection", "d.c")
+                .append("key", new Document(field, 1))
+                .append("numInitialChunks", 1));
+    }
+
+    private static void aggregate(MongoDatabase database, String... stages) {
+        database.aggregate(Stream.of(stages).map(Document::parse).toList()).toCollection();
+    }
+}
