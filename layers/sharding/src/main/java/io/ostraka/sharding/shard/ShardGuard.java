@@ -166,10 +166,6 @@ public final class ShardGuard implements PlacementGuard {
         if (database.isPresent()) {
             checkDatabase(operation, namespace.database(), database.get().toBson());
             if (version.isPresent() && parts().views().catalog().find(namespace).isEmpty()) {
-                if (!parts().isPrimary().getAsBoolean()
-                        && !parts().allMembersRecordDepartures().getAsBoolean()) {
-                    forgetIfDeparted(operation, namespace, database.get().toBson());
-                }
                 var _ = confirmAbsent(
                         operation,
                         namespace.database(),
@@ -269,6 +265,11 @@ public final class ShardGuard implements PlacementGuard {
         Optional<BsonDocument> received = operation.options().databaseVersion().map(RawDocument::toBson);
         if (received.isEmpty()) {
             return true;
+        }
+        if (collection.isPresent()
+                && !parts().isPrimary().getAsBoolean()
+                && !parts().allMembersRecordDepartures().getAsBoolean()) {
+            forgetIfDeparted(operation, new Namespace(name, collection.get()), received.get());
         }
         String namespace = collection.map(each -> name + "." + each).orElse(name);
         KnownDatabase database = databases.get(name);
