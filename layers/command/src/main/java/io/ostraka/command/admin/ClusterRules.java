@@ -79,7 +79,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
     }
 
     /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}. */
-    private static boolean endsByWriting(RawDocument request) {
+    public static boolean endsByWriting(RawDocument request) {
         return "aggregate".equals(request.firstName())
                 && request.get("pipeline") instanceof BsonArray pipeline
                 && !pipeline.isEmpty()

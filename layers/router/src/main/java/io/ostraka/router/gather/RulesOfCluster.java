@@ -65,6 +65,7 @@ public final class RulesOfCluster implements QueryRules {
             throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
                     "This router has not registered with the config servers yet");
         }
+        long start = services.clock().nanos();
         long number = questions.incrementAndGet();
         RawDocument find = new RawBuilder()
                 .put("find", "settings")
@@ -79,7 +80,7 @@ public final class RulesOfCluster implements QueryRules {
         ClusterRules rules = found.isEmpty()
                 ? ClusterRules.NONE
                 : ClusterRules.of(found.getFirst().asDocument());
-        know(new Known(rules, services.clock().nanos(), number));
+        know(new Known(rules, start, number));
         return rules;
     }
 
@@ -115,15 +116,13 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     private void refresh() {
+        long start = services.clock().nanos();
         try {
             ClusterRules unused =
                     read(Operation.ofProcess("aggregate", "admin", Deadline.in(services.clock(), ANSWERS_MILLIS)));
         } catch (CommandException unanswered) {
             Known last = known.get();
-            know(
-                    last == null
-                            ? new Known(ClusterRules.NONE, services.clock().nanos(), 0)
-                            : new Known(last.rules, services.clock().nanos(), last.number));
+            know(last == null ? new Known(ClusterRules.NONE, start, 0) : new Known(last.rules, start, last.number));
         }
     }
 
@@ -145,17 +144,26 @@ public final class RulesOfCluster implements QueryRules {
         return last.rules;
     }
 
+    /** Rules older than the wait of {@link #awaitOthers} can lack a confirmed write block, so a write reads them again. */
+    private ClusterRules knownForWrite() {
+        Known last = known.get();
+        if (last != null && services.clock().nanos() - last.atNanos >= FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L) {
+            refresh();
+        }
+        return known();
+    }
+
     public AnalyzerSettings analyzers() {
         return known().analyzers();
     }
 
     @Override
     public Optional<RawDocument> apply(String database, RawDocument request) {
-        return known().apply(database, request);
+        return (ClusterRules.endsByWriting(request) ? knownForWrite() : known()).apply(database, request);
     }
 
     @Override
     public void checkWrite(String database) {
-        known().checkWrite(database);
+        knownForWrite().checkWrite(database);
     }
 }

@@ -13,6 +13,7 @@ import io.ostraka.wire.message.Incoming;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.transport.Link;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -40,6 +41,7 @@ class WriteBlockTest {
                 try (World world =
                         new World(scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE, 2)) {
                     check(world, network, seed);
+                    checkUnnotifiedRouter(world, network, seed);
                 }
             });
         }
@@ -64,6 +66,22 @@ class WriteBlockTest {
         for (String router : world.routers()) {
             assertThat(ask(network, router, insert)).as("seed %d", seed).containsEntry("ok", new BsonDouble(1));
         }
+    }
+
+    private static void checkUnnotifiedRouter(World world, LossyNetwork network, long seed) {
+        network.observe(request -> {
+            if (new String(request, StandardCharsets.ISO_8859_1).contains("getClusterParameter")) {
+                throw ErrorCode.HOST_UNREACHABLE.because("The notification is lost");
+            }
+        });
+        BsonDocument block = BsonDocument.parse("{setUserWriteBlockMode: 1, global: true, $db: 'admin'}");
+        assertThat(ask(network, world.routers().getFirst(), block)).containsEntry("ok", new BsonDouble(1));
+        assertThat(ask(
+                        network,
+                        world.routers().getLast(),
+                        BsonDocument.parse("{insert: 'things', documents: [{}], $db: 'd'}")))
+                .as("seed %d", seed)
+                .containsEntry("code", new BsonInt32(ErrorCode.USER_WRITES_BLOCKED.number()));
     }
 
     /** As a client asks that is no process of the cluster: the others are not ruled. */
