@@ -23,6 +23,7 @@ public final class WriteBlock {
 
     private static final Set<String> DOCUMENT_WRITES =
             Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
+    private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final int MAX_POLLS = 1_000;
 
@@ -33,17 +34,27 @@ public final class WriteBlock {
         if (operation.client().ofCluster()) {
             return;
         }
+        if (CROSS_DATABASE.contains(command.name())) {
+            check(rules, "", operation.client());
+        } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
+                && !command.needs().isClusterWide()) {
+            check(rules, operation.database(), operation.client());
+        }
+    }
+
+    private static void check(QueryRules rules, String database, Client client) {
         try {
-            if (CROSS_DATABASE.contains(command.name())) {
-                rules.checkWrite("");
-            } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
-                    && !command.needs().isClusterWide()) {
-                rules.checkWrite(operation.database());
-            }
+            rules.checkWrite(database);
         } catch (CommandException e) {
-            if (e.code() != ErrorCode.USER_WRITES_BLOCKED || !bypasses(operation.client())) {
+            if (e.code() != ErrorCode.USER_WRITES_BLOCKED || !bypasses(client)) {
                 throw e;
             }
+            return;
+        }
+        // A delayed request of a sync must not change what the application wrote after the cutover.
+        if (bypasses(client) && !SYSTEM_DATABASES.contains(database)) {
+            throw ErrorCode.UNAUTHORIZED.because(
+                    "A sync can write only while setUserWriteBlockMode blocks other clients. This deployment has been cut over or unblocked.");
         }
     }
 

@@ -120,6 +120,50 @@ class SyncSafetyTest {
     }
 
     @Test
+    void stalledCutoverDoesNotReopenTheSourceAfterALaterOne() throws IOException {
+        copy();
+        try (StallingProxy proxy = new StallingProxy(target, "BLOCKING", StallingProxy.Held.REPLY)) {
+            SyncProcess stalled = SyncProcess.start("cutover", source.uri, proxy.uri());
+            proxy.awaitStall();
+            source.start("cutover", target).exitsWith(0);
+            proxy.resume();
+            assertThat(stalled.exitsWith(1)).contains("taken over");
+        }
+        assertThat(source.isWritable()).isFalse();
+    }
+
+    @Test
+    void stalledInsertDoesNotApplyAfterTheCutover() throws IOException {
+        try (StallingProxy proxy = new StallingProxy(target, "bypassEmptyTsReplacement", StallingProxy.Held.REQUEST)) {
+            SyncProcess stalled = SyncProcess.start("", source.uri, proxy.uri());
+            proxy.awaitStall();
+            source.start("cutover", target).exitsWith(0);
+            target.collection("users").deleteMany(doc());
+            proxy.resume();
+            stalled.exitsWith(1);
+        }
+        assertThat(target.collection("users").countDocuments()).isZero();
+    }
+
+    @Test
+    void stalledDeleteDoesNotApplyAfterATakeover() throws IOException {
+        copy();
+        source.run("{update: 'users', updates: [{q: {_id: 1}, u: {e: 7}}]}");
+        try (StallingProxy proxy = new StallingProxy(target, "deletes", StallingProxy.Held.REQUEST)) {
+            SyncProcess stalled = SyncProcess.start("", source.uri, proxy.uri());
+            proxy.awaitStall();
+            try (SyncProcess next = source.start("", target)) {
+                next.awaitFollowing();
+                source.start("verify", target).exitsWith(0);
+            }
+            proxy.resume();
+            stalled.exitsWith(1);
+        }
+        source.start("cutover", target).exitsWith(0);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
     void uniqueKeysCanChangeOwnersAcrossBatches() {
         source.collection("users")
                 .insertMany(IntStream.range(3, 3_000)
@@ -186,6 +230,28 @@ class SyncSafetyTest {
         assertThat(source.contents())
                 .containsEntry("lines", target.contents().get("lines"))
                 .doesNotContainKey("shop.lines key");
+    }
+
+    @Test
+    void colocationSurvivesReplacingItsFirstCollection(@TempDir Path directory) throws IOException {
+        source.run("{create: 'orders'}", "{create: 'lines'}");
+        copy("--plan", Files.writeString(directory.resolve("plan.json"), """
+        {collections: [
+          {namespace: "shop.orders", shard: true, key: {_id: 1}},
+          {namespace: "shop.lines", shard: true, key: {order: 1}, colocateWith: "shop.orders"}]}
+        """).toString());
+        source.run("{drop: 'orders'}", "{drop: 'lines'}", "{insert: 'lines', documents: [{order: 1}]}");
+        try (SyncProcess sync = source.start("", target)) {
+            sync.awaitOutput("shop.lines is not colocated");
+            source.run("{create: 'orders'}");
+            source.start("cutover", target).exitsWith(0);
+        }
+        assertThat(target.client
+                        .getDatabase("config")
+                        .getCollection("collections")
+                        .countDocuments(doc("colocation", doc("$exists", true))))
+                .isEqualTo(2);
+        assertThat(target.collection("lines").countDocuments()).isOne();
     }
 
     @Test

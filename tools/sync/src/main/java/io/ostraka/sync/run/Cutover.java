@@ -73,10 +73,16 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
                 ExecutorService thread = Executors.newSingleThreadExecutor()) {
             sides.workers().retryStep(drain::prepare);
             SourceBlock block = new SourceBlock(sides.source(), lease.owner());
-            sides.workers().retryStep(() -> lease.enter(Phase.BLOCKING));
+            sides.workers().retryStep(() -> {
+                lease.check();
+                block.claim();
+                // If this succeeds, the claim precedes that of any later cutover.
+                lease.enter(Phase.BLOCKING);
+            });
             long start = Clock.SYSTEM.nanos();
             try {
-                block.block();
+                lease.check();
+                sides.source().blockWrites(true);
                 sides.output().result("Blocked writes on the source.");
                 // Another thread drains, so that a hung request cannot keep the source blocked.
                 CompletableFuture<Void> drained = CompletableFuture.runAsync(
@@ -141,18 +147,18 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
 
     /** Restores the target's expiry and capped limits, and prepares the source to follow. Idempotent. */
     private void swapRoles(Job job, Lease lease) {
-        lease.check();
         StateStore back = new StateStore(sides.source());
-        back.clear();
+        back.clear(lease::check);
         if (reverse) {
             Scope scope = job.scope().reversed();
             BsonTimestamp start = sides.store().requireJob().reverseStart();
-            sides.workers()
-                    .forEach(
-                            scope.wanted(sides.target(), sides.source()).values(),
-                            each -> back.save(CollectionState.fresh(each, start).at(CollectionState.Stage.FOLLOW)));
-            back.create(
-                    Job.start(sides.target(), scope, Access.of(sides.source()).canWriteWhileBlocked(), start));
+            sides.workers().forEach(scope.wanted(sides.target(), sides.source()).values(), each -> {
+                lease.check();
+                back.save(CollectionState.fresh(each, start).at(CollectionState.Stage.FOLLOW));
+            });
+            boolean blocked = Access.of(sides.source()).canWriteWhileBlocked();
+            lease.check();
+            back.create(Job.start(sides.target(), scope, blocked, start));
         }
         SchemaWriter schema = new SchemaWriter(sides.target(), lease::check);
         sides.workers()

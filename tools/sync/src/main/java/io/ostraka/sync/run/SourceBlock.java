@@ -3,9 +3,12 @@ package io.ostraka.sync.run;
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.documents;
 
+import com.mongodb.MongoTimeoutException;
+import io.ostraka.core.time.Clock;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.Workers;
+import io.ostraka.sync.state.Lease;
 import io.ostraka.sync.state.StateStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -31,14 +34,18 @@ record SourceBlock(Endpoint source, String owner) {
           {'command.pipeline': {$exists: true}, op: 'command', ns: {$not: /^(admin|config|local)[.]/}}
         ]}}""");
 
-    void block() {
+    /** Records which cutover may reopen the source. Call it before blocking. */
+    void claim() {
         new StateStore(source).setNote(OWNER_NOTE, owner);
-        source.blockWrites(true);
     }
 
     /** Unblocks the source, unless a later cutover has blocked it too. Returns whether it did. */
     boolean reopen() {
+        long start = Clock.SYSTEM.nanos();
         boolean ours = new StateStore(source).note(OWNER_NOTE).equals(owner);
+        if (Clock.SYSTEM.nanos() - start > Lease.MARGIN.toNanos()) {
+            throw new MongoTimeoutException("The source replied too late to rule out a later cutover.");
+        }
         if (ours) {
             source.blockWrites(false);
         }

@@ -99,6 +99,7 @@ public record SyncRun(Sides sides) {
             lease.check();
             sides.target().blockWrites(job.blocksTarget());
             if (job.phase() == Phase.BLOCKING) {
+                lease.check();
                 sides.source().blockWrites(false);
                 lease.enter(Phase.FOLLOWING);
                 sides.output().result("Reopened the source after an interrupted cutover.");
@@ -109,17 +110,18 @@ public record SyncRun(Sides sides) {
     /** Forgets the target's sync without the source, which may be gone. The copied data stays. */
     public static void abort(Endpoint target, Workers workers, Output output) {
         StateStore store = new StateStore(target);
-        try (Lease _ =
+        try (Lease lease =
                 Lease.acquire(store, workers, false).orElseThrow(() -> new SyncException(BUSY + " Stop it first."))) {
             Phase phase = store.requireJob().phase();
             if (phase == Phase.FOLLOWING) {
+                lease.check();
                 target.blockWrites(false);
                 output.result(
                         "The target accepts writes. Its copied collections are incomplete and have no TTL or capped limits; drop them.");
             } else if (phase != Phase.DONE) {
                 throw new SyncException("A cutover is unfinished. Repeat 'ostraka sync cutover'.");
             }
-            store.clear();
+            store.clear(lease::check);
             output.result("Removed the sync's state.");
         }
     }

@@ -4,6 +4,7 @@ import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.flag;
 
 import com.mongodb.MongoException;
+import com.mongodb.MongoTimeoutException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sync.client.SyncException;
@@ -24,6 +25,9 @@ public final class Lease implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration EXPIRY = Duration.ofSeconds(10);
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(10);
+
+    /** The least time for which the lease stays valid after {@link #check}. */
+    public static final Duration MARGIN = EXPIRY.dividedBy(2);
 
     /** Asks the holder to stop writing and close the lease, because a cutover waits for it. */
     public static final class HandoverException extends SyncException {
@@ -95,9 +99,16 @@ public final class Lease implements AutoCloseable {
         if (requested) {
             throw new HandoverException();
         }
-        if (Clock.SYSTEM.nanos() - renewedNanos > EXPIRY.toNanos() / 2) {
+        if (isExpiring()) {
             update(doc("owner", owner));
+            if (isExpiring()) {
+                throw new MongoTimeoutException("The target confirmed the sync's lease too late.");
+            }
         }
+    }
+
+    private boolean isExpiring() {
+        return Clock.SYSTEM.nanos() - renewedNanos > EXPIRY.minus(MARGIN).toNanos();
     }
 
     public void checkpoint(Position position) {

@@ -73,11 +73,16 @@ public record StateStore(Endpoint side) {
     }
 
     /** Removes the job last, so that an interrupted removal can be repeated. */
-    public void clear() {
+    public void clear(Runnable guard) {
+        guard.run();
         retries().forget(doc());
+        guard.run();
         copied().forget(doc());
+        guard.run();
         verified().forget(doc());
+        guard.run();
         side.collection(COLLECTIONS).deleteMany(doc());
+        guard.run();
         side.collection(PREFIX).deleteMany(doc());
     }
 

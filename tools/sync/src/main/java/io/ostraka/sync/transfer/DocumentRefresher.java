@@ -7,13 +7,17 @@ import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
 import io.ostraka.sync.client.Failures;
+import io.ostraka.sync.state.Lease;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,8 +72,13 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
         delete(ids.stream()
                 .filter(id -> inserted.test(id) || !current.containsKey(id))
                 .toList());
+        AtomicBoolean appended = new AtomicBoolean(true);
         Map<DocumentId, Digest> expected = new HashMap<>();
-        InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (_, _) -> {});
+        InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (_, rejected) -> {
+            if (!rejected.isEmpty()) {
+                appended.set(false);
+            }
+        });
         for (DocumentId id : ids) {
             RawBsonDocument document = current.get(id);
             if (document != null) {
@@ -82,7 +91,7 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
             }
         }
         inserts.flush();
-        return readBack(ids).equals(expected);
+        return appended.get() && readBack(ids).equals(expected);
     }
 
     /** Returns false if the documents are too large to hold at once. */
@@ -123,13 +132,14 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
         }
     }
 
+    /** Deletes nothing if the request arrives after the lease could have expired. Reading back detects that. */
     private void delete(List<DocumentId> ids) {
+        long now =
+                sides.target().admin(doc("hello", 1)).getDateTime("localTime").getValue();
+        BsonDocument filter = DocumentId.filter(ids)
+                .append("$expr", doc("$lt", List.of("$$NOW", new BsonDateTime(now + Lease.MARGIN.toMillis()))));
         guard.run();
-        sides.target()
-                .write(
-                        "delete",
-                        collection.namespace(),
-                        doc("deletes", List.of(doc("q", DocumentId.filter(ids), "limit", 0))));
+        sides.target().write("delete", collection.namespace(), doc("deletes", List.of(doc("q", filter, "limit", 0))));
     }
 
     private Map<DocumentId, Digest> readBack(List<DocumentId> ids) {

@@ -150,6 +150,7 @@ public final class Follower implements AutoCloseable {
                                                 .forEach(ids -> failed.putAll(refresher.refresh(ids)));
                                     }
                                 });
+                        guard.run();
                         queue.add(namespace, failed);
                         queue.remove(entries.stream()
                                 .filter(entry -> !failed.containsKey(entry.id()))

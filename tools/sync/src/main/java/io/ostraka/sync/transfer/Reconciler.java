@@ -3,10 +3,12 @@ package io.ostraka.sync.transfer;
 import com.mongodb.MongoException;
 import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.Placement;
 import io.ostraka.sync.catalog.Presplitter;
 import io.ostraka.sync.catalog.SchemaDiff;
 import io.ostraka.sync.catalog.SchemaWriter;
 import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.CollectionState;
@@ -85,6 +87,7 @@ final class Reconciler {
             if (selected.test(namespace) && !wanted.containsKey(namespace)) {
                 invalidate(namespace);
                 schema.drop(namespace);
+                guard.run();
                 sides.store().forget(namespace);
                 states.remove(namespace);
                 definitions.remove(namespace);
@@ -126,17 +129,44 @@ final class Reconciler {
     private void recreate(Definition wanted, BsonTimestamp streamTime) {
         CollectionState state = CollectionState.fresh(wanted, streamTime);
         save(state);
+        // A dropped collection leaves its colocation group, so the other members must join the new one.
+        scope.plan().forEach((namespace, placement) -> {
+            if (placement.parent().equals(wanted.namespace()) && states.containsKey(namespace)) {
+                invalidate(namespace);
+            }
+        });
+        Definition created =
+                new Definition(wanted.namespace(), wanted.options(), wanted.indexes(), feasiblePlacement(wanted));
         schema.drop(wanted.namespace());
-        schema.create(wanted);
+        schema.create(created);
         SchemaDiff diff = schema.compare(wanted);
         if (diff.isIncompatible()) {
             throw new SyncException(wanted.namespace() + " " + diff.describe().getFirst());
         }
-        if (wanted.isFollowed() && wanted.placement().isSharded()) {
+        if (wanted.isFollowed() && created.placement().isSharded()) {
             Presplitter.split(
-                    sides.source(), sides.target(), wanted, sides.source().dataBytes(wanted.namespace()));
+                    sides.source(), sides.target(), created, sides.source().dataBytes(wanted.namespace()));
         }
         save(state.at(CollectionState.Stage.COPY));
+    }
+
+    /** Omits, with a warning, a part of the placement that the target would reject on every attempt. */
+    private Placement feasiblePlacement(Definition wanted) {
+        Placement placement = wanted.placement();
+        if (!placement.parent().isEmpty() && !states.containsKey(placement.parent())) {
+            sides.output().warn(wanted.namespace() + " is not colocated until " + placement.parent() + " is copied.");
+            return new Placement(Bsons.without(placement.fields(), List.of("colocateWith")));
+        }
+        if (placement.isSharded()
+                && !sides.target().isOstraka()
+                && wanted.indexes().stream()
+                        .anyMatch(index -> Bsons.flag(index, "unique") && !placement.isPrefixOf(index))) {
+            sides.output()
+                    .warn(wanted.namespace()
+                            + " is copied unsharded, because MongoDB cannot enforce its unique indexes across shards.");
+            return Placement.UNSHARDED;
+        }
+        return placement;
     }
 
     /** A stale document can fail an index build. The periodic pass retries it, and a cutover requires it. */
