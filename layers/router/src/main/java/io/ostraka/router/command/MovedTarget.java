@@ -1,6 +1,7 @@
 package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
+import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.catalog.CreateIndexesRequest;
@@ -10,6 +11,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -101,8 +103,22 @@ final class MovedTarget {
                 .replies(target.namespace().database(), List.of(ShardRequest.read(owner, list)), operation)
                 .getFirst();
         BsonArray found = Forward.reply(reply).toBson().getDocument("cursor").getArray("firstBatch");
-        return found.isEmpty()
-                ? Optional.empty()
-                : Optional.of(found.getFirst().asDocument().getDocument("options"));
+        if (found.isEmpty()) {
+            checkNotMoved(target, operation);
+            return Optional.empty();
+        }
+        return Optional.of(found.getFirst().asDocument().getDocument("options"));
+    }
+
+    /** Reports stale routing, which the shard cannot do: {@code listCollections} carries no shard version. */
+    private void checkNotMoved(Routing target, Operation operation) {
+        Routing latest = services.cache().latest(target.namespace(), operation);
+        if (latest.isNowhere()
+                || !latest.shards().equals(target.shards())
+                || !latest.table()
+                        .map(RoutingTable::highest)
+                        .equals(target.table().map(RoutingTable::highest))) {
+            throw STALE_CONFIG.because("The $out target '%s' has moved", target.namespace());
+        }
     }
 }

@@ -11,9 +11,11 @@ import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -39,6 +41,52 @@ class StaleShardKeyTest {
                 checkOutput(admin, other.getDatabase("d"));
             }
         }
+    }
+
+    @Test
+    void timeSeriesOutKeepsAnOrdinaryTargetThatMovesConcurrently(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient direct =
+                            ClusterByHand.direct(cluster.members("a").getFirst())) {
+                Admin admin = new Admin(client);
+                Admin donor = new Admin(direct);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase database = client.getDatabase("d");
+                CompletableFuture<Void> late = startDelayedOut(donor, "insert", database, "late");
+                Awaiting.await(() -> direct.getDatabase("d")
+                                .listCollections()
+                                .filter(Document.parse("{name: /agg_out/}"))
+                                .first()
+                        != null);
+                database.createCollection("late");
+                admin.run("{moveCollection: 'd.late', toShard: 'b'}");
+                database.getCollection("late").insertOne(new Document("_id", 8));
+                assertThatThrownBy(late::join).hasMessageContaining("changed during processing");
+                assertThat(database.getCollection("late").find()).containsExactly(new Document("_id", 8));
+
+                timeSeriesOut(database, "series");
+                admin.run("{moveCollection: 'd.series', toShard: 'b'}");
+                timeSeriesOut(database, "series");
+                assertThat(database.getCollection("series").find()).hasSize(1);
+            }
+        }
+    }
+
+    private static CompletableFuture<Void> startDelayedOut(
+            Admin shard, String command, MongoDatabase database, String target) {
+        shard.run("{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['" + command
+                + "'], failInternalCommands: true, blockConnection: true, blockTimeMS: 5000}}");
+        return CompletableFuture.runAsync(() -> timeSeriesOut(database, target));
+    }
+
+    private static void timeSeriesOut(MongoDatabase database, String target) {
+        aggregate(
+                database,
+                "{$documents: [{t: {$date: 0}}]}",
+                "{$out: {db: 'd', coll: '" + target + "', timeseries: {timeField: 't', metaField: 'm'}}}");
     }
 
     private static void checkWrites(Admin admin, MongoDatabase database) {

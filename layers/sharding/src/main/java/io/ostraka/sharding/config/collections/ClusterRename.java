@@ -198,7 +198,9 @@ final class ClusterRename {
                         operation.deadline())
                 .clone();
         // The router copies a time series with create, which may spell its bucket limits differently.
-        description.getDocument("options").remove("timeseries");
+        if (description.getDocument("options").get("timeseries") instanceof BsonDocument series) {
+            series.keySet().removeIf(name -> !name.equals("timeField") && !name.equals("metaField"));
+        }
         return description;
     }
 
