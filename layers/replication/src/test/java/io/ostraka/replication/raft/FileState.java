@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
@@ -39,7 +40,8 @@ final class FileState implements ReplicatedState {
     public synchronized List<Long> apply(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term() && entry.proposal().length > 0) {
-                texts.add(new String(entry.proposal(), UTF_8));
+                // Concurrent tests share the heap, and some give each member 60 MB of the same texts.
+                texts.add(new String(entry.proposal(), UTF_8).intern());
             }
             applied = entry.position();
         }
@@ -86,7 +88,7 @@ final class FileState implements ReplicatedState {
             String[] at = lines[0].split(" ");
             applied = new LogPosition(UUID.fromString(at[0]), Long.parseLong(at[1]), Long.parseLong(at[2]));
             texts.clear();
-            texts.addAll(List.of(lines).subList(1, lines.length));
+            Arrays.stream(lines).skip(1).map(String::intern).forEach(texts::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -436,7 +436,10 @@ class RaftGroupTest {
         }
         leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         away.reopen();
-        until(() -> away.state.texts().size() == 1000);
+        until(() -> {
+            all.forEach(node -> assertThat(node.group.failure()).isEmpty());
+            return away.state.texts().size() == 1000;
+        });
         assertThat(away.state.texts()).isEqualTo(leader.state.texts());
         return away.state.restores();
     }
