@@ -38,7 +38,7 @@ final class Caveats {
             notes.add(
                     "The workload shows no inserts, so each key is rated by the worse of 20% and 80% inserts. A log or a profile that includes them would settle this.");
         }
-        if (data.collection().indexes().isEmpty()) {
+        if (data.collection().indexes().isEmpty() && !data.collection().isTimeSeries()) {
             notes.add(
                     "The indexes are unknown. A unique index rules out most keys; use a dump with metadata, or declare it with --unique.");
         }

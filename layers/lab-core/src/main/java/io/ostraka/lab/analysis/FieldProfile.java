@@ -9,10 +9,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -27,16 +26,18 @@ final class FieldProfile {
     private static final int MAX_FIELDS = 1_000;
     private static final int MAX_DOCUMENTS = 5_000;
     private static final int MAX_KEY_BYTES = 64;
+    private static final int MIN_GROUPS = 200;
     private static final Pattern TIME_NAME = Pattern.compile(
             "(.*[._@])?(?i:time|timestamp|ts|date|at|hour|day|week|month|year|bucket|epoch|created)|.*(At|Time|Timestamp|Date|Hour|Day|Week|Month|Bucket)");
 
     private final String path;
     private final int documents;
-    private final Set<Integer> valueHashes = new HashSet<>();
+    private final Map<Integer, Integer> countsByHash = new HashMap<>();
     private int present;
     private final Map<ValueKind, Integer> kinds = new EnumMap<>(ValueKind.class);
     private final BitSet uuidFirstBytes = new BitSet();
     private int fractions;
+    private int strings;
     private long bytes;
 
     private FieldProfile(String path, int documents) {
@@ -79,7 +80,8 @@ final class FieldProfile {
         // The hash codes of consecutive binary values collide.
         CRC32C hash = new CRC32C();
         hash.update(new RawBuilder().element(field).build().toByteArray());
-        valueHashes.add((int) hash.getValue());
+        countsByHash.merge((int) hash.getValue(), 1, Integer::sum);
+        strings += value.isString() ? 1 : 0;
         kinds.merge(ValueKind.of(value), 1, Integer::sum);
         ValueKind.uuid(value).ifPresent(uuid -> uuidFirstBytes.set((int) (uuid.getMostSignificantBits() >>> 56)));
         fractions +=
@@ -91,7 +93,7 @@ final class FieldProfile {
     }
 
     int distinct() {
-        return valueHashes.size();
+        return countsByHash.size();
     }
 
     boolean isDate() {
@@ -114,12 +116,21 @@ final class FieldProfile {
 
     /** Returns whether the values could come from a clock or a counter. Few, often repeated values are categories. */
     boolean mayRise() {
-        return distinct() > 1
-                && (isTime()
-                        || (distinct() >= 0.2 * present
-                                && fractions == 0
-                                && share(ValueKind.TEXT) < 0.5
-                                && !isRandom()));
+        return distinct() > 1 && (isTime() || (distinct() >= 0.2 * present && hasCounterForm()));
+    }
+
+    /** Returns whether small groups of documents may share a rising value, as lines share an order number. */
+    boolean mayRiseInGroups() {
+        return hasCounterForm() && distinct() >= MIN_GROUPS && Collections.max(countsByHash.values()) <= present / 100;
+    }
+
+    private boolean hasCounterForm() {
+        return fractions == 0 && share(ValueKind.TEXT) < 0.5 && !isRandom();
+    }
+
+    /** Returns whether the values are strings of an unknown format. Times such as 12/28/2026 do not sort by age. */
+    boolean isOpaqueString() {
+        return strings > present / 2 && is(ValueKind.UNKNOWN);
     }
 
     /** Returns whether the values are random UUIDs. Ordered ones can claim version 4, but start with a time. */

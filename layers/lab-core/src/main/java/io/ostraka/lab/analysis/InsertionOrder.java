@@ -31,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 final class InsertionOrder {
     private static final FieldPath ID = FieldPath.of("_id");
     private static final Pattern CREATION_NAME =
-            Pattern.compile("(?i)(meta\\w*\\.|audit\\.)?_?(date_?)?(creat|insert)[^.]*");
+            Pattern.compile("(?i)(meta\\w*\\.|audit\\.)?_?(date_?)?(creat|insert)(?!or|ed_?by)[^.]*");
     private static final Pattern EVENT_NAME = Pattern.compile("(?i)(.*\\.)?(@?timestamp|time|ts|date|at)");
     private static final int MIN_OBSERVED_INSERTS = 200;
     private static final double SAME_ORDER = 0.98;
@@ -107,7 +107,7 @@ final class InsertionOrder {
             return true;
         }
         return !declared
-                && (field.mayRise() || (field.isUnique() && !field.isRandom()))
+                && (field.mayRise() || field.mayRiseInGroups() || (field.isUnique() && !field.isRandom()))
                 && (!certain || field.path().equals("_id") || (field.isTime() && nameRank(field) < 2));
     }
 
@@ -150,8 +150,14 @@ final class InsertionOrder {
             List<SampledDocument> ordered = byTime(clock.path());
             List<Imports.Span> spans = Imports.find(ordered, FieldPath.of(clock.path()), profiles.values());
             if (spans.isEmpty()) {
-                certain = nameRank(clock) <= 0
-                        || (sample.naturalOrder() && correlation(sample.documents(), clock.path()) > SAME_ORDER);
+                boolean contradicted = clocks.stream()
+                        .filter(other ->
+                                nameRank(other) == 0 && !other.isOpaqueString() && !imported.containsKey(other.path()))
+                        .anyMatch(other -> correlation(ordered, other.path()) < ValueStatistics.MONOTONIC_CORRELATION);
+                certain = (nameRank(clock) <= 0 && !clock.isOpaqueString() && !contradicted)
+                        || (!contradicted
+                                && sample.naturalOrder()
+                                && correlation(sample.documents(), clock.path()) > SAME_ORDER);
                 adopt(
                         Imports.shuffle(ordered, List.of(), imported.keySet()),
                         "the order of " + Formats.name(clock.path()));

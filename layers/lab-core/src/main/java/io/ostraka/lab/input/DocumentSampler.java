@@ -62,6 +62,12 @@ public final class DocumentSampler {
         reservoir.add(new SampledDocument(reduced, document.size()), reduced.size());
     }
 
+    /** Records an array that a multikey index shows, and returns true if no document showed it. */
+    public boolean addIndexedArray(String path, String index) {
+        return unusable.keySet().stream().noneMatch(known -> path.startsWith(known + "."))
+                && unusable.putIfAbsent(path, "an array (according to the multikey index " + index + ")") == null;
+    }
+
     /** Reduces a document without adding it to a sample. */
     public static SampledDocument reduced(RawDocument document) {
         return new SampledDocument(new DocumentSampler(1).reduce(document, "").compact(), document.size());

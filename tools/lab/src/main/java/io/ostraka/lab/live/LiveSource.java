@@ -161,7 +161,7 @@ public final class LiveSource implements AutoCloseable {
                     random
                             ? new Document("$sample", new Document("size", sampleSize))
                             : new Document("$match", new Document("$sampleRate", share)));
-            diagnostics.note("Only the sampled documents were searched for arrays.");
+            diagnostics.note("Only the sampled documents and the indexes were searched for arrays.");
         }
 
         collection.aggregate(pipeline).comment(Operation.ANALYSIS_COMMENT).forEach(document -> {
@@ -169,6 +169,12 @@ public final class LiveSource implements AutoCloseable {
             document.getByteBuffer().get(bytes);
             sampler.add(RawDocument.of(bytes));
             progress.update("Sampling documents", sampler.seen(), Math.min(total, sampleSize));
+        });
+        MultikeyIndexes.arrayPaths(collection, info, diagnostics).forEach((path, index) -> {
+            if (sampler.addIndexedArray(path, index)) {
+                diagnostics.note(path + " cannot be in the key of " + info.namespace() + ", because the index " + index
+                        + " is multikey. If the field no longer holds arrays, drop and recreate the index.");
+            }
         });
         return sampler.tryFinish(
                 share < 1 ? total : sampler.seen(), !random && info.currentKey().isEmpty());

@@ -218,6 +218,29 @@ class AdviceTest {
         assertThat(analyze(id, i -> find(id.apply(i))).bestKey()).isEqualTo("{_id: 'hashed'}");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "_id: 'k%2$d', createdAt: '%1$tm/%1$td/%1$tY'",
+                "_id: 'k%2$d', creatorBirthDate: {$date: %2$d}",
+                "_id: ObjectId('60%2$06x0000000000000000'), createdAt: {$date: %1$d}"
+            })
+    void doesNotTrustAMisleadingClock(String format) throws IOException {
+        String key = "{serial: 1}";
+        IntFunction<String> document = day -> "serial: " + day + ", "
+                + String.format(Locale.ROOT, format, day * 86_400_000L, random.nextInt(1 << 24));
+        assertThat(analyze(i -> document.apply(i * 1_237 % DOCUMENTS), _ -> find(""), "--key", key)
+                        .problems(key))
+                .contains("hot shard");
+    }
+
+    @Test
+    void hashesARisingNumberThatSeveralDocumentsShare() throws IOException {
+        assertThat(analyze(i -> "_id: " + i + ", orderNo: " + i / 8, i -> find("orderNo: " + i))
+                        .bestKey())
+                .startsWith("{orderNo: 'hashed'");
+    }
+
     @Test
     void doesNotTakeANightlyJobForAnImport() throws IOException {
         String key = "{run: 1, _id: 1}";

@@ -124,6 +124,20 @@ class ClusterTest {
             assertThat(run.json()).containsEntry("shards", 2);
             assertThat(run.problems("{serial: 1}")).contains("hot shard");
             assertThat(run.problems("{_id: 1}")).isEmpty();
+
+            MongoCollection<Document> collection = client.getDatabase("shop").getCollection("c");
+            collection.createIndex(Document.parse("{serial: 1}"));
+            collection.insertOne(Document.parse("{_id: 0, serial: [1, 2]}"));
+            collection.deleteOne(Document.parse("{_id: 0}"));
+            assertThat(LabRun.of(
+                                    "--uri",
+                                    cluster.connectionString(),
+                                    "--collection=shop.c",
+                                    "--key={serial: 1}",
+                                    "--key={_id: 1}",
+                                    "--json")
+                            .out())
+                    .contains("multikey index serial_1");
         }
     }
 }
