@@ -108,7 +108,24 @@ final class InsertionOrder {
         }
         return !declared
                 && (field.mayRise() || field.mayRiseInGroups() || (field.isUnique() && !field.isRandom()))
-                && (!certain || field.path().equals("_id") || (field.isTime() && nameRank(field) < 2));
+                && (!certain
+                        || field.path().equals("_id")
+                        || (field.isTime() && nameRank(field) < 2)
+                        || risesWithAnotherField(field));
+    }
+
+    /**
+     * Finds evidence of a second order, as when the creation date was copied from another system. Two times, such as a
+     * start and an end, agree in any order and prove nothing.
+     */
+    private boolean risesWithAnotherField(FieldProfile field) {
+        return field.isUnique()
+                && hasCompanion(
+                        field.path(),
+                        profiles.values().stream()
+                                .filter(other -> other.mayRise()
+                                        && (other.path().equals("_id") || other.isTime() != field.isTime()))
+                                .toList());
     }
 
     private boolean wasSeenRising(FieldProfile field) {

@@ -223,6 +223,9 @@ class AdviceTest {
             strings = {
                 "_id: 'k%2$d', createdAt: '%1$tm/%1$td/%1$tY'",
                 "_id: 'k%2$d', creatorBirthDate: {$date: %2$d}",
+                "_id: %1$d, createdAt: {$date: %2$d000}",
+                "_id: 'k%2$d', createdAt: {$date: %2$d000}, fetchedAt: {$date: %1$d}",
+                "_id: ObjectId('60%2$06x0000000000000000'), paidAt: {$date: %1$d}",
                 "_id: ObjectId('60%2$06x0000000000000000'), createdAt: {$date: %1$d}"
             })
     void doesNotTrustAMisleadingClock(String format) throws IOException {
