@@ -222,16 +222,17 @@ class MovedCollectionTest {
                 MongoDatabase database = client.getDatabase("d");
                 database.getCollection("c").insertOne(FIRST);
                 Awaiting.await(() -> !list(database, ReadPreference.secondary()).isEmpty());
-                new Admin(secondary).run("""
+                String block = """
                         {configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['listCollections'],
-                         failInternalCommands: true, blockConnection: true, blockTimeMS: 5000}}""");
+                         failInternalCommands: true, blockConnection: true, blockTimeMS: 5000}}""";
+                Admin member = new Admin(secondary);
+                member.run(block);
                 CompletableFuture<List<String>> names =
                         CompletableFuture.supplyAsync(() -> list(database, ReadPreference.secondary()));
-                Awaiting.await(() -> names.isDone()
-                        || !new Admin(secondary)
-                                .run("{currentOp: 1, 'command.listCollections': 1}")
-                                .getList("inprog", Document.class)
-                                .isEmpty());
+                // currentOp omits a blocked command, but setting the fail point again reports whether it fired.
+                Awaiting.await(() -> names.isDone() || member.run(block).getLong("count") > 0);
+                member.run("{configureFailPoint: 'failCommand', mode: 'off'}");
+
                 admin.run("{movePrimary: 'd', to: 'b'}");
                 assertThat(names.join()).containsExactly("c");
             }

@@ -71,7 +71,24 @@ class StaleShardKeyTest {
                 admin.run("{moveCollection: 'd.series', toShard: 'b'}");
                 timeSeriesOut(database, "series");
                 assertThat(database.getCollection("series").find()).hasSize(1);
+                checkConcurrentGranularityChange(cluster, database);
             }
+        }
+    }
+
+    private static void checkConcurrentGranularityChange(ClusterByHand cluster, MongoDatabase database) {
+        try (MongoClient owner = ClusterByHand.direct(cluster.members("b").getFirst())) {
+            CompletableFuture<Void> out = startDelayedOut(new Admin(owner), "insert", database, "series");
+            Awaiting.await(() -> owner.getDatabase("d")
+                            .listCollections()
+                            .filter(Document.parse("{name: /agg_out/}"))
+                            .first()
+                    != null);
+            database.runCommand(Document.parse("{collMod: 'series', timeseries: {granularity: 'hours'}}"));
+            assertThatThrownBy(out::join).hasMessageContaining("changed during processing");
+            assertThat(database.listCollections()
+                            .filter(Document.parse("{name: 'series', 'options.timeseries.granularity': 'hours'}")))
+                    .hasSize(1);
         }
     }
 

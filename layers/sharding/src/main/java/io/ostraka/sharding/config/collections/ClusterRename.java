@@ -12,6 +12,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.collection.OutTarget;
 import io.ostraka.query.output.OutCollection;
+import io.ostraka.query.value.Values;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,9 +199,10 @@ final class ClusterRename {
                         new ShapeRequest(row.namespace(), row.uuid()).toBson(),
                         operation.deadline())
                 .clone();
-        // The router copies a time series with create, which may spell its bucket limits differently.
+        // The router copies a time series with create, which converts older bucket limits to integers.
         if (description.getDocument("options").get("timeseries") instanceof BsonDocument series) {
-            series.keySet().removeIf(name -> !name.equals("timeField") && !name.equals("metaField"));
+            series.replaceAll(
+                    (_, value) -> Values.isNumber(value) ? new BsonInt32((int) Values.toDouble(value)) : value);
         }
         return description;
     }
