@@ -29,6 +29,8 @@ final class FieldProfile {
     private static final int MIN_GROUPS = 200;
     private static final Pattern TIME_NAME = Pattern.compile(
             "(.*[._@])?(?i:time|timestamp|ts|date|at|hour|day|week|month|year|bucket|epoch|created)|.*(At|Time|Timestamp|Date|Hour|Day|Week|Month|Bucket)");
+    private static final Pattern BATCH_NAME =
+            Pattern.compile("(?i)(.*[._])?(batch|run|build|job|import|snapshot)_?(id|no|num|number)?");
 
     private final String path;
     private final int documents;
@@ -122,6 +124,14 @@ final class FieldProfile {
     /** Returns whether small groups of documents may share a rising value, as lines share an order number. */
     boolean mayRiseInGroups() {
         return hasCounterForm() && distinct() >= MIN_GROUPS && Collections.max(countsByHash.values()) <= present / 100;
+    }
+
+    /** Returns whether the name indicates a batch, whose documents share one value and arrive together. */
+    boolean isBatch() {
+        return distinct() > 1
+                && !isUnique()
+                && share(ValueKind.TEXT) < 0.5
+                && BATCH_NAME.matcher(path).matches();
     }
 
     private boolean hasCounterForm() {

@@ -84,7 +84,7 @@ final class InsertionOrder {
         for (int i = 0; i < key.size(); i++) {
             FieldProfile field = profiles.get(key.fields().get(i));
             // Hashing spreads a rising value, unless many documents share it, as they share a day.
-            if (field != null && (!key.isHashed(i) || (field.isTime() && !field.isUnique()))) {
+            if (field != null && (!key.isHashed(i) || field.isBatch() || (field.isTime() && !field.isUnique()))) {
                 alternatives
                         .computeIfAbsent(field.path(), _ -> alternative(field))
                         .ifPresent(order -> orders.put(field.path(), order));
@@ -107,7 +107,10 @@ final class InsertionOrder {
             return true;
         }
         return !declared
-                && (field.mayRise() || field.mayRiseInGroups() || (field.isUnique() && !field.isRandom()))
+                && (field.mayRise()
+                        || field.mayRiseInGroups()
+                        || field.isBatch()
+                        || (field.isUnique() && !field.isRandom()))
                 && (!certain
                         || field.path().equals("_id")
                         || (field.isTime() && nameRank(field) < 2)

@@ -80,6 +80,10 @@ final class ShellCommands {
                                     + Formats.shellArgument(
                                             stored(candidate.key().pattern())) + "});"
                             : reshard(""));
+            if (!collection.isRefinedBy(candidate.key())) {
+                lines.add(
+                        "// If the collection has zones, add their new ranges above as zones: [...]; [] removes them.");
+            }
         }
         return lines;
     }

@@ -245,6 +245,18 @@ class AdviceTest {
     }
 
     @Test
+    void warnsOfABatchNumberWithoutAClock() throws IOException {
+        String key = "{batchId: 1, _id: 1}";
+        assertThat(analyze(
+                                _ -> "_id: 'k" + random.nextLong() + "', batchId: " + random.nextInt(20),
+                                _ -> find(""),
+                                "--key",
+                                key)
+                        .problems(key))
+                .contains("hot shard");
+    }
+
+    @Test
     void doesNotTakeANightlyJobForAnImport() throws IOException {
         String key = "{run: 1, _id: 1}";
         assertThat(analyze(

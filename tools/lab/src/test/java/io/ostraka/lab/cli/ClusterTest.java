@@ -47,6 +47,7 @@ class ClusterTest {
                 admin.runCommand(Document.parse("{setUserWriteBlockMode: 1, global: false}"));
                 List<String> commands = best.getList("commands", String.class);
                 assertThat(commands.get(1)).contains(step.getLast());
+                assertThat(commands.toString().contains("has zones")).isEqualTo(step.contains("{reshardCollection"));
                 orders.createIndex(argument(commands.getFirst()));
                 commands.stream()
                         .filter(command -> command.startsWith("db.adminCommand"))
