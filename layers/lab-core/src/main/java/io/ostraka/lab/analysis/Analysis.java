@@ -55,6 +55,9 @@ public record Analysis(
     /** Each evaluation holds the keys of the whole sample, so memory limits how many run at once. */
     public static final int MAX_PARALLEL = 4;
 
+    /** More than hashing costs, so that a doubtful ranged key wins only if queries need its order. */
+    private static final double UNCONFIRMED_PENALTY = 0.08;
+
     /**
      * The keys to rank, and how.
      *
@@ -128,6 +131,19 @@ public record Analysis(
                     Measures.of(key, reordered, scenario, Optional.of(other.getKey())), reordered, scenario, usage);
             // A smaller difference is noise between two simulations.
             worst = candidate.score() < 0.95 * worst.score() ? candidate : worst;
+        }
+        if (order.isUnconfirmed(key) && worst.measures().values().monotonicity().equals("none")) {
+            Candidate.Cost risk = new Candidate.Cost(
+                    "unconfirmed order",
+                    UNCONFIRMED_PENALTY,
+                    "it makes a hot shard if " + Formats.name(key.fields().getFirst())
+                            + " rises, which only --time or live inserts can rule out",
+                    false);
+            return new Candidate(
+                    worst.measures(),
+                    Stream.concat(worst.costs().stream(), Stream.of(risk))
+                            .sorted(Comparator.comparingDouble(cost -> -cost.penalty()))
+                            .toList());
         }
         return worst;
     }

@@ -93,6 +93,17 @@ final class InsertionOrder {
         return orders;
     }
 
+    /** Returns whether only the inferred order shows that a key's first field, which has unique values, does not rise. */
+    boolean isUnconfirmed(ShardKey key) {
+        FieldProfile field = profiles.get(key.fields().getFirst());
+        return !declared
+                && sample.recentInserts().isEmpty()
+                && !key.isHashed(0)
+                && field != null
+                && field.isUnique()
+                && field.mayRise();
+    }
+
     private Optional<Sample> alternative(FieldProfile field) {
         return mayRiseUnnoticed(field) && correlation(sample.documents(), field.path()) < SAME_ORDER
                 ? Optional.of(sample.withDocuments(byValue(field.path())))

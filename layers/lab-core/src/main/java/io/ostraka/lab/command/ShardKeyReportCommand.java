@@ -147,7 +147,17 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     .stream()
                     .map(stored -> ShardKey.parse(stored.getDocument("key")))
                     .findFirst();
-            return new CollectionInfo(namespace, indexes, options, key);
+            return new CollectionInfo(
+                    namespace,
+                    indexes,
+                    options,
+                    key,
+                    !all(
+                                    "config",
+                                    new Document("find", "tags")
+                                            .append("filter", new Document("ns", namespace.toString()))
+                                            .append("limit", 1))
+                            .isEmpty());
         }
 
         private Sample documents() {

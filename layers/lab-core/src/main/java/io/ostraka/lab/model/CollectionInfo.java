@@ -17,9 +17,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record CollectionInfo(
-        Namespace namespace, List<BsonDocument> indexes, BsonDocument options, Optional<ShardKey> currentKey) {
+        Namespace namespace,
+        List<BsonDocument> indexes,
+        BsonDocument options,
+        Optional<ShardKey> currentKey,
+        boolean hasZones) {
     public static CollectionInfo named(Namespace namespace) {
-        return new CollectionInfo(namespace, List.of(), new BsonDocument(), Optional.empty());
+        return new CollectionInfo(namespace, List.of(), new BsonDocument(), Optional.empty(), false);
     }
 
     public Optional<RawDocument> collation() {

@@ -6,6 +6,7 @@ import io.ostraka.lab.model.Scenario;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * @param scenario its size is that of the whole database
  * @param sharded each colocated collection follows its leader
  * @param unchanged the collections to leave as they are, with the reasons
+ * @param unplanned those of them that may be sharded already, and must keep their placement in a sync
  * @param zoning the zones that the user asked for, or else a proposal that the script does not apply
  */
 @NullMarked
@@ -22,6 +24,7 @@ public record DatabasePlan(
         Scenario scenario,
         List<ShardedCollection> sharded,
         Map<String, String> unchanged,
+        Set<String> unplanned,
         Locality locality,
         Optional<Zoning> zoning,
         List<String> notes) {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -110,6 +111,12 @@ public final class DatabasePlanner {
         for (Dataset data : input.collections().stream()
                 .sorted(Comparator.comparingDouble(each -> Math.max(dataShare(each), operationShare(each))))
                 .toList()) {
+            if (data.collection().hasZones()) {
+                unchanged.put(
+                        name(data),
+                        "it has zones, which another key, colocation or a global index could violate; --collection ranks its keys");
+                continue;
+            }
             boolean light = dataShare(data) <= dataLeft && operationShare(data) <= operationsLeft;
             if (data.collection().currentKey().isPresent()
                     || isZoned(name(data))
@@ -226,7 +233,13 @@ public final class DatabasePlanner {
             sharded.add(new DatabasePlan.ShardedCollection(
                     analysis, placement.choice(), leader, isZoned(name(data)), operationShare(data)));
         }
-        return new DatabasePlan(input.name(), scenario, sharded, unchanged, search.locality(), zoning, notes());
+        Set<String> unplanned = new TreeSet<>(unchanged.keySet());
+        input.collections().stream()
+                .filter(data -> data.collection().currentKey().isEmpty())
+                .map(DatabasePlanner::name)
+                .forEach(unplanned::remove);
+        return new DatabasePlan(
+                input.name(), scenario, sharded, unchanged, unplanned, search.locality(), zoning, notes());
     }
 
     private List<String> notes() {

@@ -175,18 +175,18 @@ public final class PlanReport extends Report {
 
     @Override
     public String json() {
-        Stream<Document> unchanged = plan.unchanged().entrySet().stream()
-                .map(entry -> new Document("namespace", plan.database() + "." + entry.getKey())
-                        .append("shard", false)
-                        .append("reason", entry.getValue()));
+
         return new Document("database", plan.database())
                         .append("target", plan.scenario().target().name().toLowerCase(Locale.ROOT))
                         .append("shards", plan.scenario().shards())
                         .append("projectedBytes", plan.scenario().bytes())
                         .append(
                                 "collections",
-                                Stream.concat(plan.sharded().stream().map(this::toJson), unchanged)
+                                Stream.concat(
+                                                plan.sharded().stream().map(this::toJson),
+                                                unchanged(false).map(entry -> entry.append("shard", false)))
                                         .toList())
+                        .append("unplanned", unchanged(true).toList())
                         .append("joins", toJson(plan.locality().joins()))
                         .append("transactions", toJson(plan.locality().transactions()))
                         .append("zoneAdvice", plan.zoning().map(this::zones).orElse(null))
@@ -235,5 +235,12 @@ public final class PlanReport extends Report {
                 .append("busiestShardLoad", JsonReport.round(choice.load()))
                 .append("warnings", warnings(collection))
                 .append("queryChanges", Advice.queryChanges(choice.broadcasts()));
+    }
+
+    private Stream<Document> unchanged(boolean unplanned) {
+        return plan.unchanged().entrySet().stream()
+                .filter(entry -> plan.unplanned().contains(entry.getKey()) == unplanned)
+                .map(entry -> new Document("namespace", plan.database() + "." + entry.getKey())
+                        .append("reason", entry.getValue()));
     }
 }

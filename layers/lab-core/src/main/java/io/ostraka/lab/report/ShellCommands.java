@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -56,6 +57,16 @@ final class ShellCommands {
     /** Returns all steps for a collection that is planned alone. */
     List<String> adopt() {
         List<String> lines = new ArrayList<>(setKey());
+        if (collection.hasZones()) {
+            return collection.isShardedBy(candidate.key()) || collection.isRefinedBy(candidate.key())
+                    ? lines
+                    : Stream.concat(
+                                    Stream.of(
+                                            "The collection has zones. Choose their ranges under this key first; reshardCollection takes them as zones: [...]."),
+                                    lines.stream())
+                            .map(line -> "// " + line)
+                            .toList();
+        }
         redistribute()
                 .ifPresent(command -> lines.addAll(List.of(
                         "// Optional, for existing data: copy it into one range per shard, as simulated.", command)));
@@ -80,10 +91,6 @@ final class ShellCommands {
                                     + Formats.shellArgument(
                                             stored(candidate.key().pattern())) + "});"
                             : reshard(""));
-            if (!collection.isRefinedBy(candidate.key())) {
-                lines.add(
-                        "// If the collection has zones, add their new ranges above as zones: [...]; [] removes them.");
-            }
         }
         return lines;
     }

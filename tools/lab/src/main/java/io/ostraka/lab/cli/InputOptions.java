@@ -177,7 +177,8 @@ final class InputOptions {
                 found.namespace(),
                 indexes,
                 found.options(),
-                Optional.ofNullable(currentKey).or(found::currentKey));
+                Optional.ofNullable(currentKey).or(found::currentKey),
+                found.hasZones());
         return data.withCollection(declared);
     }
 

@@ -112,12 +112,30 @@ public final class LiveSource implements AutoCloseable {
                 namespace,
                 indexes,
                 options,
-                currentKey(namespace, options.getDocument("timeseries", new BsonDocument())));
+                currentKey(namespace, options.getDocument("timeseries", new BsonDocument())),
+                hasZones(namespace));
+    }
+
+    private boolean hasZones(Namespace namespace) {
+        try {
+            return client.getDatabase("config")
+                            .getCollection("tags")
+                            .find(new Document("ns", new Document("$in", storedNames(namespace))))
+                            .first()
+                    != null;
+        } catch (MongoCommandException e) {
+            diagnostics.note("Could not read config.tags (" + e.getErrorCodeName()
+                    + "). The commands assume that there are no zones.");
+            return false;
+        }
+    }
+
+    private static List<String> storedNames(Namespace namespace) {
+        return List.of(namespace.toString(), namespace.database() + ".system.buckets." + namespace.collection());
     }
 
     private Optional<ShardKey> currentKey(Namespace namespace, BsonDocument timeSeries) {
-        List<String> names =
-                List.of(namespace.toString(), namespace.database() + ".system.buckets." + namespace.collection());
+        List<String> names = storedNames(namespace);
         try {
             return Optional.ofNullable(client.getDatabase("config")
                             .getCollection("collections", BsonDocument.class)

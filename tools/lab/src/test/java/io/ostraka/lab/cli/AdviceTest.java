@@ -345,4 +345,13 @@ class AdviceTest {
         assertThat(run.out()).contains("Without the local uniqueness of {name: 1}, the best key is {email:");
         assertThat(run.out().contains("globalUniqueIndexes")).isEqualTo(target.equals("ostraka"));
     }
+
+    @Test
+    void hashesUniqueNumbersEvenIfAClockShowsNoRise() throws IOException {
+        assertThat(analyze(
+                                i -> "createdAt: {$date: " + i + "}, no: " + i * 1_237 % DOCUMENTS,
+                                i -> find("no: " + i * 10))
+                        .bestKey())
+                .isEqualTo("{no: 'hashed'}");
+    }
 }

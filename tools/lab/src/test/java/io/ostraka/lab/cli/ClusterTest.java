@@ -12,6 +12,7 @@ import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,16 @@ class ClusterTest {
             assertThat(run.json()).containsEntry("shards", 2);
             assertThat(run.problems("{serial: 1}")).contains("hot shard");
             assertThat(run.problems("{_id: 1}")).isEmpty();
+
+            Stream.of(
+                            "{shardCollection: 'shop.c', key: {_id: 1}}",
+                            "{addShardToZone: 'shard0', zone: 'EU'}",
+                            "{updateZoneKeyRange: 'shop.c', min: {_id: 0}, max: {_id: 9}, zone: 'EU'}")
+                    .forEach(command -> client.getDatabase("admin").runCommand(Document.parse(command)));
+            assertThat(LabRun.of("--uri", cluster.connectionString(), "--database", "shop")
+                            .out())
+                    .contains("c: it has zones")
+                    .doesNotContain("adminCommand");
 
             MongoCollection<Document> collection = client.getDatabase("shop").getCollection("c");
             collection.createIndex(Document.parse("{serial: 1}"));

@@ -77,7 +77,10 @@ class PlanTest {
                 .extracting(index -> index.get("key"))
                 .containsExactly(new Document("email", 1));
         assertThat(collection(run, "rates")).containsEntry("shard", false);
-        assertThat(collection(run, "metrics").getString("reason")).contains("use --uri");
+        assertThat(run.json().getList("unplanned", Document.class))
+                .singleElement()
+                .asString()
+                .contains("shop.metrics", "use --uri");
         assertThat(run.json())
                 .containsEntry("transactions", Document.parse("{total: 200, acrossShards: 0, withoutColocation: 175}"));
         assertThat(run.json().getString("zoneAdvice")).contains("--zone-by region", "EU (2 of the shards)");
