@@ -48,7 +48,6 @@ class ClusterTest {
                 admin.runCommand(Document.parse("{setUserWriteBlockMode: 1, global: false}"));
                 List<String> commands = best.getList("commands", String.class);
                 assertThat(commands.get(1)).contains(step.getLast());
-                assertThat(commands.toString().contains("has zones")).isEqualTo(step.contains("{reshardCollection"));
                 orders.createIndex(argument(commands.getFirst()));
                 commands.stream()
                         .filter(command -> command.startsWith("db.adminCommand"))
@@ -136,6 +135,11 @@ class ClusterTest {
                             .out())
                     .contains("c: it has zones")
                     .doesNotContain("adminCommand");
+            assertThat(LabRun.of("--uri", cluster.connectionString(), "--collection", "shop.c", "--json")
+                            .candidate("{serial: 1}")
+                            .getList("commands", String.class))
+                    .allMatch(line -> line.startsWith("// "))
+                    .anyMatch(line -> line.contains("zones: [...]"));
 
             MongoCollection<Document> collection = client.getDatabase("shop").getCollection("c");
             collection.createIndex(Document.parse("{serial: 1}"));
