@@ -148,10 +148,12 @@ final class ShellCommands {
         return lines;
     }
 
-    /** Gives each zone of a list the next shard. */
+    /** Gives each zone of a list the next shard, unless the operator has already placed any of these zones. */
     static String assignShards(List<String> zones) {
-        return "for (const [i, zone] of " + zones.stream().map(Formats::quote).toList()
-                + ".entries()) { const {shards} = db.adminCommand({listShards: 1}); sh.addShardToZone(shards[i % shards.length]._id, zone); }";
+        return "{ const zones = " + zones.stream().map(Formats::quote).toList()
+                + ", {shards} = db.adminCommand({listShards: 1});"
+                + " if (!shards.some(shard => zones.some(zone => (shard.tags || []).includes(zone))))"
+                + " for (const [i, zone] of zones.entries()) sh.addShardToZone(shards[i % shards.length]._id, zone); }";
     }
 
     String zoneRange(BsonDocument min, BsonDocument max, String zone) {

@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.bson.BsonDocument;
@@ -51,6 +52,8 @@ public record Growth(
     private static final int MAX_CHUNKS = 1024;
     private static final int MIN_DOCUMENTS_PER_CHUNK = 8;
     private static final int MIN_BURST = 20;
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final Pattern PERIOD = Pattern.compile("\\d{1,4}[-/.]\\d\\d?[-/.]\\d{1,4}([T -]\\d\\d(:\\d\\d)?)?");
 
     public static ShardId shardId(int number) {
         return new ShardId(SHARD_PREFIX + number);
@@ -180,7 +183,8 @@ public record Growth(
                             .get(end)
                             .get(leading)
                             .equals(documents.get(start).get(leading))) {
-                if (end - start >= minLength) {
+                if (end - start >= minLength
+                        || (end - start > 1 && isPeriod(documents.get(start).get(leading)))) {
                     edges.set(start);
                     edges.set(end);
                 }
@@ -188,5 +192,13 @@ public record Growth(
             }
         }
         return edges;
+    }
+
+    /** Recognizes a day, an hour or a minute. It lasts that long however few of its documents were sampled. */
+    private static boolean isPeriod(BsonValue value) {
+        return value.isDateTime()
+                ? value.asDateTime().getValue() % MINUTE_MILLIS == 0
+                : value.isString()
+                        && PERIOD.matcher(value.asString().getValue()).matches();
     }
 }

@@ -31,6 +31,9 @@ class DatabasePlanTest {
             Path log = Files.writeString(
                     directory.resolve("shop.log"),
                     mongosh(console, Files.readString(Path.of("../../examples/lab/shop.js"))));
+            List.of("US", "EU")
+                    .forEach(zone -> console.admin.run(
+                            "{addShardToZone: 'shard" + (zone.equals("US") ? 0 : 1) + "', zone: '" + zone + "'}"));
             // The second plan starts from the sharded collections of the first.
             for (int round = 0; round < 2; round++) {
                 StringWriter out = new StringWriter();
@@ -57,6 +60,9 @@ class DatabasePlanTest {
             }
             assertThat(console.client.getDatabase("shop").getCollection("lines").countDocuments())
                     .isEqualTo(15_000);
+            assertThat(ConsoleCluster.list(console.admin.run("{listShards: 1}"), "shards")
+                            .getFirst())
+                    .containsEntry("tags", List.of("US"));
         }
     }
 

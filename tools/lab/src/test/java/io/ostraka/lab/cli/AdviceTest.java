@@ -354,4 +354,18 @@ class AdviceTest {
                         .bestKey())
                 .isEqualTo("{no: 'hashed'}");
     }
+
+    @Test
+    void aPeriodWithFewSampledDocumentsIsStillHot() throws IOException {
+        LabRun run = analyze(
+                i -> "hour: {$date: " + i / 3 * 3_600_000L + "}, day: '" + (1 + i / 6 % 28) + "/" + (1 + i / 168 % 12)
+                        + "/" + (2024 + i / 2_016) + "'",
+                _ -> find(""),
+                "--key",
+                "{hour: 'hashed'}",
+                "--key",
+                "{day: 1}");
+        assertThat(run.problems("{hour: 'hashed'}")).contains("hot shard");
+        assertThat(run.problems("{day: 1}")).contains("hot shard");
+    }
 }

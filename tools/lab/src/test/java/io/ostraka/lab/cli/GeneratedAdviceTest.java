@@ -134,10 +134,21 @@ class GeneratedAdviceTest {
                     .append("forceRedistribution", true));
             int next = 0;
             for (Document zone : candidate.getList("zones", Document.class)) {
-                admin.runCommand(new Document("moveRange", "app.items")
-                        .append("min", zone.get("min"))
-                        .append("max", zone.get("max"))
-                        .append("toShard", "shard" + (next++ % application.shards)));
+                String shard = "shard" + (next++ % application.shards);
+                // A zone's range can span several chunks.
+                List<Object> bounds = new ArrayList<>(List.of(zone.get("min")));
+                client.getDatabase("config")
+                        .getCollection("chunks")
+                        .find(new Document("min", new Document("$gt", zone.get("min")).append("$lt", zone.get("max"))))
+                        .sort(new Document("min", 1))
+                        .forEach(chunk -> bounds.add(chunk.get("min")));
+                bounds.add(zone.get("max"));
+                for (int i = 1; i < bounds.size(); i++) {
+                    admin.runCommand(new Document("moveRange", "app.items")
+                            .append("min", bounds.get(i - 1))
+                            .append("max", bounds.get(i))
+                            .append("toShard", shard));
+                }
             }
             Map<String, Long> before = requests(items);
             for (GeneratedApplication.Step step : application.steps) {
