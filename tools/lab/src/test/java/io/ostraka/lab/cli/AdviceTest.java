@@ -260,7 +260,7 @@ class AdviceTest {
     void doesNotTakeANightlyJobForAnImport() throws IOException {
         String key = "{run: 1, _id: 1}";
         assertThat(analyze(
-                                i -> "_id: " + objectId(i / 200 * 86_400, i) + ", run: " + i / 200,
+                                i -> "_id: " + objectId(i / 200 * 86_400L, i) + ", run: " + i / 200,
                                 i -> find("run: " + i % 20),
                                 "--key",
                                 key)
