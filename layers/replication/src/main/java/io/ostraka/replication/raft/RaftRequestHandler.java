@@ -1,6 +1,9 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -15,8 +18,10 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.NullMarked;
 
 /** Passes other members' requests to Ratis, if this member may act on them. Thread-safe. */
@@ -100,12 +105,32 @@ final class RaftRequestHandler {
         if (!writable || !context.files().accepts(request.getEntriesList())) {
             return decline(request);
         }
-        AppendEntriesReplyProto reply = server.appendEntries(request);
+        AppendEntriesReplyProto reply = store(request);
         demotion.update(division(request.getServerRequest()));
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             leader.received(request);
         }
         return reply;
+    }
+
+    /** Appends entries and waits for the log. Ratis never completes the writes that are queued when it closes a member. */
+    private AppendEntriesReplyProto store(AppendEntriesRequestProto request) throws IOException {
+        var division = division(request.getServerRequest());
+        var reply = ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+        while (true) {
+            try {
+                return reply.get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                if (!division.getInfo().isAlive()) {
+                    throw new IOException("This member closed before it stored the entries", e);
+                }
+            } catch (ExecutionException e) {
+                throw IOUtils.toIOException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("Interrupted while storing entries", e);
+            }
+        }
     }
 
     /**

@@ -22,10 +22,11 @@ record DirectTransport(Delivery delivery) implements RaftTransport {
     public Channel open(UUID member, String address) {
         ExecutorService connection =
                 Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
+        CompletableFuture<byte[]> closed = new CompletableFuture<>();
         return new Channel() {
             @Override
             public CompletableFuture<byte[]> send(byte[] request) {
-                return CompletableFuture.supplyAsync(
+                var reply = CompletableFuture.supplyAsync(
                         () -> {
                             try {
                                 return delivery.deliver(member, request);
@@ -34,11 +35,13 @@ record DirectTransport(Delivery delivery) implements RaftTransport {
                             }
                         },
                         connection);
+                return reply.applyToEither(closed, bytes -> bytes);
             }
 
             @Override
             public void close() {
                 connection.shutdown();
+                closed.completeExceptionally(new IOException("closed"));
             }
         };
     }

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -601,5 +602,27 @@ class RaftGroupTest {
                 .isInstanceOf(RaftFailure.class)
                 .hasMessageContaining("checksum")
                 .hasMessageContaining(file);
+    }
+
+    @Test
+    void aMemberThatClosesWithAnUnwrittenEntryRepliesAndCatchesUpLater() throws Exception {
+        Node leader = new Node(101);
+        Node slow = new Node(102);
+        leader.create(List.of(leader.member()));
+        leader(List.of(leader));
+        // Ratis calls this hook when a log's writer thread starts. No other test has this member's ID.
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CodeInjectionForTesting.put(
+                "SegmentedRaftLogWorker.runWorker",
+                (member, _, _) -> slow.id.toString().equals(String.valueOf(member)) && released.join());
+        slow.create(List.of());
+        var added = leader.group.setMembers(List.of(leader.member(), slow.member()));
+        until(() -> slow.group.logEnd().index() > 0);
+        slow.stop();
+        released.complete(true);
+        until(() -> !slow.group.files().hasWriters());
+        slow.reopen();
+        added.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        write(leader, "after");
     }
 }
