@@ -126,6 +126,7 @@ final class RouterCommands {
     private BsonDocument blockWrites(Fields fields, Operation operation) {
         boolean block = fields.requiredValue("global").equals(BsonBoolean.TRUE);
         BsonDocument reply = changeSettings(fields, operation);
+        settings.copyWriteBlockToShards(operation);
         if (block) {
             settings.awaitOthers(operation);
         } else {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * What an administrator has set for the requests of a cluster, as the config servers keep it. Those that this router has set count at once; those that
@@ -33,8 +34,16 @@ public final class RulesOfCluster implements QueryRules {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
-    /** @param number of the question: an answer does not take the place of that to a later question */
-    private record Known(ClusterRules rules, long atNanos, long number) {}
+    /**
+     * @param number orders requests, so that a late reply does not replace a newer one
+     * @param time the cluster time at which the config servers reported the write block's state
+     * @param confirmed whether a config server or a shard replied
+     */
+    private record Known(ClusterRules rules, long atNanos, long number, BsonTimestamp time, boolean confirmed) {
+        WriteBlockOnShards.State block() {
+            return new WriteBlockOnShards.State(rules.parameters().writesBlocked(), time);
+        }
+    }
 
     private final ClusterServices services;
     private final OtherRouters others;
@@ -72,6 +81,8 @@ public final class RulesOfCluster implements QueryRules {
                 .put("filter", new BsonDocument("_id", new BsonString(ClusterRules.ID)))
                 .put("singleBatch", true)
                 .build();
+        // Taken before the read, so that it precedes any change that the read misses.
+        BsonTimestamp time = services.time().clusterTime();
         BsonArray found = services.config()
                 .run("config", find, false, operation)
                 .get("cursor")
@@ -80,7 +91,7 @@ public final class RulesOfCluster implements QueryRules {
         ClusterRules rules = found.isEmpty()
                 ? ClusterRules.NONE
                 : ClusterRules.of(found.getFirst().asDocument());
-        know(new Known(rules, start, number));
+        know(new Known(rules, start, number, time, true));
         return rules;
     }
 
@@ -91,6 +102,11 @@ public final class RulesOfCluster implements QueryRules {
             WriteBlock.awaitAdmitted(operations, operation);
         }
         return rules;
+    }
+
+    /** Copies the write block, as last read, to the shards. */
+    public void copyWriteBlockToShards(Operation operation) {
+        new WriteBlockOnShards(services).write(known.get().block(), operation);
     }
 
     private void know(Known answer) {
@@ -121,8 +137,19 @@ public final class RulesOfCluster implements QueryRules {
             ClusterRules unused =
                     read(Operation.ofProcess("aggregate", "admin", Deadline.in(services.clock(), ANSWERS_MILLIS)));
         } catch (CommandException unanswered) {
-            Known last = known.get();
-            know(last == null ? new Known(ClusterRules.NONE, start, 0) : new Known(last.rules, start, last.number));
+            Optional<WriteBlockOnShards.State> stored = new WriteBlockOnShards(services).read();
+            Known unused = known.updateAndGet(last -> {
+                if (last == null) {
+                    return new Known(ClusterRules.NONE, start, 0, WriteBlockOnShards.State.UNKNOWN.time(), false);
+                }
+                if (last.atNanos - start > 0) {
+                    return last;
+                }
+                WriteBlockOnShards.State block =
+                        stored.map(last.block()::latest).orElseGet(last::block);
+                return new Known(
+                        last.rules.blocking(block.blocked()), start, last.number, block.time(), stored.isPresent());
+            });
         }
     }
 
@@ -147,7 +174,9 @@ public final class RulesOfCluster implements QueryRules {
     /** Rules older than the wait of {@link #awaitOthers} can lack a confirmed write block, so a write reads them again. */
     private ClusterRules knownForWrite() {
         Known last = known.get();
-        if (last != null && services.clock().nanos() - last.atNanos >= FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L) {
+        if (last != null
+                && (!last.confirmed
+                        || services.clock().nanos() - last.atNanos >= FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L)) {
             refresh();
         }
         return known();

@@ -58,7 +58,8 @@ public final class Shards {
         return unreachable.contains(shard) ? Optional.empty() : lastKnown(shard);
     }
 
-    private Optional<ReplicaSetClient> lastKnown(ShardId shard) {
+    /** Returns a shard's client at its last known address. */
+    public Optional<ReplicaSetClient> lastKnown(ShardId shard) {
         return shard.equals(ShardId.CONFIG) || shard.equals(CATALOG)
                 ? Optional.of(config.set())
                 : Optional.ofNullable(known.get(shard));

@@ -15,6 +15,7 @@ import io.ostraka.wire.transport.Link;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.bson.BsonDocument;
@@ -42,6 +43,7 @@ class WriteBlockTest {
                         new World(scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE, 2)) {
                     check(world, network, seed);
                     checkUnnotifiedRouter(world, network, seed);
+                    checkRouterWithoutConfigServers(world, network, seed);
                 }
             });
         }
@@ -69,11 +71,7 @@ class WriteBlockTest {
     }
 
     private static void checkUnnotifiedRouter(World world, LossyNetwork network, long seed) {
-        network.observe(request -> {
-            if (new String(request, StandardCharsets.ISO_8859_1).contains("getClusterParameter")) {
-                throw ErrorCode.HOST_UNREACHABLE.because("The notification is lost");
-            }
-        });
+        loseRequests(network, "getClusterParameter");
         BsonDocument block = BsonDocument.parse("{setUserWriteBlockMode: 1, global: true, $db: 'admin'}");
         assertThat(ask(network, world.routers().getFirst(), block)).containsEntry("ok", new BsonDouble(1));
         assertThat(ask(
@@ -82,6 +80,33 @@ class WriteBlockTest {
                         BsonDocument.parse("{insert: 'things', documents: [{}], $db: 'd'}")))
                 .as("seed %d", seed)
                 .containsEntry("code", new BsonInt32(ErrorCode.USER_WRITES_BLOCKED.number()));
+    }
+
+    private static void checkRouterWithoutConfigServers(World world, LossyNetwork network, long seed) {
+        BsonDocument insert = BsonDocument.parse("{insert: 'things', documents: [{}], $db: 'd'}");
+        for (boolean blocked : List.of(false, true, false)) {
+            loseRequests(network, "getClusterParameter");
+            assertThat(ask(
+                            network,
+                            world.routers().getFirst(),
+                            BsonDocument.parse("{setUserWriteBlockMode: 1, global: " + blocked + ", $db: 'admin'}")))
+                    .containsEntry("ok", new BsonDouble(1));
+            loseRequests(network, "ClusterRules");
+            world.clock().pause(2 * ASKS_BY_ITSELF_NANOS);
+            assertThat(ask(network, world.routers().getLast(), insert))
+                    .as("seed %d", seed)
+                    .containsEntry(
+                            blocked ? "code" : "n",
+                            new BsonInt32(blocked ? ErrorCode.USER_WRITES_BLOCKED.number() : 1));
+        }
+    }
+
+    private static void loseRequests(LossyNetwork network, String text) {
+        network.observe(request -> {
+            if (new String(request, StandardCharsets.ISO_8859_1).contains(text)) {
+                throw ErrorCode.HOST_UNREACHABLE.because("The request is lost");
+            }
+        });
     }
 
     /** As a client asks that is no process of the cluster: the others are not ruled. */
