@@ -31,8 +31,9 @@ record CapacityCheck(Sides sides, Findings findings) {
                 .mapToLong(each -> sides.source().dataBytes(each.namespace()))
                 .sum();
         sides.output()
-                .result("Selected " + collections.size() + " collections and views with " + Output.megabytes(bytes)
-                        + ".");
+                .result("Selected " + collections.size()
+                        + (collections.size() == 1 ? " collection or view with " : " collections and views with ")
+                        + Output.megabytes(bytes) + ".");
         // MongoDB reports disks only for an existing database, and Ostraka's admin database is not on the shards.
         BsonDocument stats = sides.target().run(sides.target().isOstraka() ? "test" : "admin", doc("dbStats", 1));
         long free = Bsons.number(stats, "fsTotalSize") - Bsons.number(stats, "fsUsedSize");
