@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         separator = " ")
 final class ClusterCommand {
     /** Seconds within which everything must have stopped. */
-    private static final long STOP_SECONDS = 10;
+    private static final long STOP_SECONDS = 30;
 
     private static final String DEMO_HTTP_PORT = "28017";
     private static final String PASSWORD_VARIABLE = "OSTRAKA_ROOT_PASSWORD";

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /** {@code mongod} and {@code mongos}: one process, with the flags operators know. */
 final class ServerCommand {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
-    private static final long STOP_SECONDS = 10;
+    private static final long STOP_SECONDS = 30;
 
     private final Console console;
     private final String program;
