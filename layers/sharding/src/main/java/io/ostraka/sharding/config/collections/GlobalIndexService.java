@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
@@ -138,6 +139,9 @@ public final class GlobalIndexService implements AutoCloseable {
             try {
                 new GlobalIndexJob(services, worker(), collection, index, operation).step();
                 lastError.set("");
+            } catch (RejectedExecutionException e) {
+                background.checkAlive(); // A step-down closes the worker.
+                throw e;
             } catch (CommandException e) {
                 operation.checkAlive();
                 if (failsBuild(collection, index, e)) {
@@ -183,8 +187,16 @@ public final class GlobalIndexService implements AutoCloseable {
 
     public Command<?> expireCommand() {
         return CommandSpec.internal(ExpireRequest.NAME, CommandRequirements.Kind.WRITE, ExpireRequest::parse)
-                .handle((request, operation) ->
-                        new BsonDocument("n", new BsonInt64(worker().expire(request, operation))));
+                .handle(this::expire);
+    }
+
+    private BsonDocument expire(ExpireRequest request, Operation operation) {
+        try {
+            return new BsonDocument("n", new BsonInt64(worker().expire(request, operation)));
+        } catch (RejectedExecutionException e) {
+            background.checkAlive(); // A step-down closes the worker.
+            throw e;
+        }
     }
 
     /** Describes the jobs for {@code $currentOp}. Progress is counted in record numbers, which include deleted documents. */
