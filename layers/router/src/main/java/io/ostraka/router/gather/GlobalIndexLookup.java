@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -35,6 +36,9 @@ public final class GlobalIndexLookup {
     /** More entries than this on one shard end the lookup, and the query goes to all its candidates. */
     private static final int MAX_ENTRIES = 1_000;
 
+    private static final String SECONDARY_READ =
+            "a global index needs read preference primary, a causally consistent session or read concern snapshot";
+
     private final ClusterServices services;
     private final Routing routing;
     private final Operation operation;
@@ -56,6 +60,9 @@ public final class GlobalIndexLookup {
         }
         Optional<BsonTimestamp> time =
                 snapshot.or(() -> services.gather().times().causalSnapshot(operation));
+        if (mayLag(time)) {
+            return withoutIndex(target);
+        }
         Set<ShardId> owners = owners(target.shards(), bounds.get(), time, (shard, find) -> {
             operation.options().readConcern().ifPresent(concern -> find.put("readConcern", concern));
             return ShardRequest.read(shard, find.build());
@@ -84,6 +91,9 @@ public final class GlobalIndexLookup {
                     .orElseGet(BsonDocument::new);
             return new Target(target.shards(), target.whyUntargeted(), Optional.empty(), advice);
         }
+        if (mayLag(services.gather().times().causalSnapshot(operation))) {
+            return withoutIndex(target);
+        }
         Set<ShardId> owners = owners(
                 target.shards(),
                 bounds.get(),
@@ -98,6 +108,17 @@ public final class GlobalIndexLookup {
                                 .toList()))
                 .append("entriesRead", new BsonInt32(entriesRead));
         return new Target(owners, Optional.empty(), Optional.empty(), new BsonDocument("globalIndexLookup", lookup));
+    }
+
+    /** Without a common snapshot, a secondary can lack the entries of documents that another shard would return. */
+    private boolean mayLag(Optional<BsonTimestamp> snapshot) {
+        return snapshot.isEmpty()
+                && !ReadTimes.readsPrimary(operation)
+                && SnapshotTime.of(operation).isEmpty();
+    }
+
+    private static Target withoutIndex(Target target) {
+        return new Target(target.shards(), target.whyUntargeted().map(_ -> SECONDARY_READ));
     }
 
     private Optional<GlobalIndexBounds> bounds(

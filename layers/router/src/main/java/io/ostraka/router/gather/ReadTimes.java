@@ -129,13 +129,17 @@ public final class ReadTimes {
             return Optional.empty();
         }
         checkReadConcern(operation);
-        boolean primary = operation
-                .options()
-                .readPreference()
-                .map(preference -> new BsonString("primary").equals(preference.get("mode")))
-                .orElse(true);
         // A secondary would have to wait for a new write to reach the current time.
-        return Optional.of(primary ? next() : Collections.max(List.of(after, time.operationTime())));
+        return Optional.of(readsPrimary(operation) ? next() : Collections.max(List.of(after, time.operationTime())));
+    }
+
+    static boolean readsPrimary(Operation operation) {
+        return operation.isInTransaction()
+                || operation
+                        .options()
+                        .readPreference()
+                        .map(preference -> new BsonString("primary").equals(preference.get("mode")))
+                        .orElse(true);
     }
 
     /** Makes all requests read at one time. A shard that cannot do so returns StaleConfig. */
