@@ -35,7 +35,7 @@ final class Imports {
     /** Finds the sorted bursts among documents that are in the order of a clock. */
     static List<Span> find(List<SampledDocument> documents, FieldPath clock, Collection<FieldProfile> fields) {
         long[] times = documents.stream()
-                .flatMapToLong(document -> ValueKind.millis(document.get(clock)).stream())
+                .flatMapToLong(document -> ValueKind.clockMillis(document.get(clock)).stream())
                 .toArray();
         if (times.length < documents.size()) {
             return List.of();

@@ -93,15 +93,15 @@ final class InsertionOrder {
         return orders;
     }
 
-    /** Returns whether only the inferred order shows that a key's first field, which has unique values, does not rise. */
+    /** Returns whether only the inferred order shows that a key's first field, which has many values, does not rise. */
     boolean isUnconfirmed(ShardKey key) {
         FieldProfile field = profiles.get(key.fields().getFirst());
         return !declared
                 && sample.recentInserts().isEmpty()
                 && !key.isHashed(0)
                 && field != null
-                && field.isUnique()
-                && field.mayRise();
+                && field.mayRise()
+                && (field.isUnique() || field.mayRiseInGroups());
     }
 
     private Optional<Sample> alternative(FieldProfile field) {
@@ -133,7 +133,7 @@ final class InsertionOrder {
      * start and an end, agree in any order and prove nothing.
      */
     private boolean risesWithAnotherField(FieldProfile field) {
-        return field.isUnique()
+        return (field.isUnique() || field.mayRiseInGroups())
                 && hasCompanion(
                         field.path(),
                         profiles.values().stream()

@@ -114,8 +114,10 @@ final class Scorer {
         add(
                 "scatter-gather",
                 measures.load().penalty(measures.load().scatterGather()),
-                "a query reaches " + Formats.decimal(all.meanShards()) + " shards on average, and "
-                        + percent(1 - all.singleShardShare()) + " reach more than one",
+                all.meanShards() < 1.1
+                        ? "a few queries reach more than one shard"
+                        : "a query reaches " + Formats.decimal(all.meanShards()) + " shards on average, and "
+                                + percent(1 - all.singleShardShare()) + " reach more than one",
                 all.meanShards() - 1 >= 0.25 * (owners - 1));
         add(
                 "hot queries",

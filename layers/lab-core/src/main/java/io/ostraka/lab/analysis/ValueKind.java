@@ -2,15 +2,21 @@ package io.ostraka.lab.analysis;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 import org.bson.BsonDateTime;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -88,6 +94,27 @@ enum ValueKind {
             case BsonString text -> millis(text.getValue());
             default -> OptionalLong.empty();
         };
+    }
+
+    /** Returns the time in a field that is known to be a clock, which can also be an ISO string or a Unix time in any unit. */
+    static OptionalLong clockMillis(BsonValue value) {
+        if (value.isNumber() && of(value) != DATE) {
+            return DoubleStream.of(1e3, 1, 1e-3, 1e-6)
+                    .mapToLong(unit -> (long) (unit * value.asNumber().doubleValue()))
+                    .filter(millis -> millis > EARLIEST_MILLIS / 2 && millis < EARLIEST_MILLIS * 3)
+                    .findFirst();
+        }
+        if (value instanceof BsonString text && of(value) == DATE) {
+            try {
+                return OptionalLong.of(
+                        LocalDateTime.parse(text.getValue().replace(' ', 'T'), DateTimeFormatter.ISO_DATE_TIME)
+                                .toInstant(ZoneOffset.UTC)
+                                .toEpochMilli());
+            } catch (DateTimeParseException _) {
+                return OptionalLong.empty();
+            }
+        }
+        return value instanceof BsonTimestamp time ? OptionalLong.of(time.getTime() * 1_000L) : millis(value);
     }
 
     private static OptionalLong millis(String text) {

@@ -268,6 +268,28 @@ class AdviceTest {
                 .contains("hot shard");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'2026-03-01T10:00:0%d.%03dZ'", "177000000%d%03d", "177000%d%03d"})
+    void findsAnImportByAStringOrNumericClock(String format) throws IOException {
+        assertThat(analyze(
+                                i -> "_id: 'k" + random.nextLong() + "', createdAt: "
+                                        + String.format(Locale.ROOT, format, i / 1_000, i % 1_000) + ", state: 'S"
+                                        + (100 + i / 80) + "'",
+                                i -> find("state: 'S" + (100 + i % 50) + "'"))
+                        .out())
+                .contains("import sorted by state");
+    }
+
+    @Test
+    void warnsOfAnOrderNumberThatACopiedDateHides() throws IOException {
+        assertThat(analyze(
+                                i -> "_id: 'k" + random.nextLong() + "', no: " + i / 4 + ", created_at: {$date: "
+                                        + (1_700_000_000_000L + i / 4 * 617 % 1_000 * 3_600_000L) + "}",
+                                i -> find("no: " + i * 7 % 1_000))
+                        .out())
+                .contains("it makes a hot shard if no rises");
+    }
+
     @Test
     void ignoresTheOrderOfASortedImport() throws IOException {
         LabRun run = analyze(
