@@ -155,6 +155,61 @@ class UndoDdlTest {
                                         start(list, firstExcluded).getValue() - 1))));
     }
 
+    @Test
+    void globalIndexesAndRevertsAreListedFromTheirFirstWrite() throws IOException {
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(1);
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{shardCollection: 'shop.a', key: {_id: 1}}");
+            try (var _ = ToolRun.follow(cluster.connectionString(), archive())) {
+                for (String end : List.of("revert", "finalize")) {
+                    admin.run(
+                            "{reshardCollection: 'shop.a', key: {k: 'hashed'}, numInitialChunks: 1, reversible: true}");
+                    admin.run("{" + end + "ReshardCollection: 'shop.a'}");
+                }
+                client.getDatabase("shop")
+                        .runCommand(
+                                Document.parse(
+                                        "{createIndexes: 'a', indexes: [{key: {at: 1}, name: 'ttl', expireAfterSeconds: 1, global: true}]}"));
+                collection(client, "shop.a").dropIndex("ttl");
+            }
+        }
+        String list = ToolRun.succeeds("backup", "--list-ddl", archive());
+        assertThat(list.lines()
+                        .skip(1)
+                        .map(line -> line.substring(line.indexOf(')') + 1).strip()))
+                .containsExactly(
+                        "reshardCollection shop.a",
+                        "revertReshardCollection shop.a",
+                        "reshardCollection shop.a",
+                        "finalizeReshardCollection shop.a",
+                        "createIndexes shop.a ttl",
+                        "dropIndexes shop.a ttl");
+        for (String command : List.of("createIndexes", "dropIndexes")) {
+            boolean drop = command.equals("dropIndexes");
+            Path target = directory.resolve(command);
+            ToolRun.succeeds(
+                    "restore",
+                    "--from",
+                    archive(),
+                    "--to",
+                    target,
+                    drop ? "--before" : "--time",
+                    ToolRun.time(start(list, command + " shop.a ttl")));
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings.withFolder(target));
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                Document stored = new Admin(client)
+                        .config("collections")
+                        .find(new Document("_id", "shop.a"))
+                        .first();
+                assertThat(stored.getList("globalIndexes", Document.class, List.of()))
+                        .hasSize(drop ? 1 : 0)
+                        .noneMatch(index -> index.containsKey("drop"));
+            }
+        }
+    }
+
     private static BsonTimestamp start(String list, String operation) {
         String line = list.lines()
                 .filter(each -> each.endsWith(operation))

@@ -1,5 +1,6 @@
 package io.ostraka.backup.ddl;
 
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
@@ -97,11 +98,13 @@ final class DdlAssembler {
 
     private final Map<String, Draft> running = new LinkedHashMap<>();
     private final Map<String, BsonDocument> announced = new HashMap<>();
+    private final CatalogRequests requests = new CatalogRequests();
 
     /** Takes the next step in time order. */
     void add(DdlStep step) {
         String key = step.name() + " " + step.namespace();
         switch (step.kind()) {
+            case CATALOG -> requests.add(step);
             case ANNOUNCED -> announced.put(key, step.body());
             case STARTED, CONTINUED ->
                 running.computeIfAbsent(key, _ -> begin(step, Optional.ofNullable(announced.remove(key))));
@@ -180,6 +183,9 @@ final class DdlAssembler {
         List<DdlOperation> all = new ArrayList<>();
         for (Draft draft : drafts) {
             String namespace = draft.first.namespace();
+            if (namespace.contains(".") && GlobalIndex.holdsEntries(Namespace.parse(namespace))) {
+                continue;
+            }
             boolean temporary = namespace.contains(".") && OutCollection.isOne(Namespace.parse(namespace));
             if (temporary && draft.command.equals("renameCollection")) {
                 all.add(new DdlOperation(
@@ -207,6 +213,7 @@ final class DdlAssembler {
                         logEnd));
             }
         }
+        requests.mergeInto(all, logEnd);
         all.sort(Comparator.comparing(DdlOperation::start));
         return all;
     }

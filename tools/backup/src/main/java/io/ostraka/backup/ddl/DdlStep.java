@@ -9,6 +9,7 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.Change;
 import io.ostraka.sharding.catalog.Changelog;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.NullMarked;
 record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, BsonDocument body) {
     /** In causal order, which decides between equal times. */
     enum Kind {
+        /** A write to {@code config.collections}; see {@link CatalogRequests}. */
+        CATALOG,
         ANNOUNCED,
         STARTED,
         CONTINUED,
@@ -38,6 +41,8 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
     }
 
     private static final BsonString COORDINATORS = new BsonString("config." + CoordinatorDriver.COORDINATORS);
+    private static final BsonString COLLECTIONS = new BsonString("config.collections");
+    private static final BsonString REVERT = new BsonString(ReshardPlan.Purpose.REVERT.word());
     private static final BsonString CHANGELOG = new BsonString("config." + Changelog.CHANGES);
 
     /** Reads the steps in one replica set's log. */
@@ -93,6 +98,10 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
     }
 
     private static Optional<DdlStep> metadata(BsonTimestamp time, RawDocument header, RawDocument document) {
+        if (COLLECTIONS.equals(header.get("ns")) && document.get("_id") instanceof BsonString name) {
+            return Optional.of(
+                    new DdlStep(time, Kind.CATALOG, "", name.getValue(), CatalogRequests.pendingIn(document.toBson())));
+        }
         if (CHANGELOG.equals(header.get("ns"))
                 && document.get("what") instanceof BsonString what
                 && what.getValue().matches("drop\\w+\\.start")) {
@@ -113,6 +122,9 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
             default -> Kind.ENDED;
         };
         BsonDocument body = document.toBson();
+        if (body.get("plan") instanceof BsonDocument plan && REVERT.equals(plan.get("provenance"))) {
+            kind = Kind.ENDED; // The resharding is over, and its coordinator now maintains the previous layout.
+        }
         body.keySet().retainAll(Set.of("to", "replaced", "request", "asked"));
         return Optional.of(new DdlStep(
                 time, kind, id.getString("type").getValue(), id.getString("ns").getValue(), body));

@@ -9,6 +9,7 @@ import io.ostraka.backup.archive.RedoFile;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.StoredFile;
 import io.ostraka.backup.archive.TimeRange;
+import io.ostraka.backup.ddl.CatalogRequests;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.NullMarked;
 public final class RestoreJob {
     private static final Namespace USERS = new Namespace("admin", "system.users");
     private static final Namespace COORDINATORS = new Namespace("config", CoordinatorDriver.COORDINATORS);
+    private static final Namespace COLLECTIONS = new Namespace("config", "collections");
     private static final String UNFINISHED = "unfinished-restore";
 
     private final Archive archive;
@@ -211,6 +213,13 @@ public final class RestoreJob {
                 if (manifest.isSharded() && coordinator.get("_id") instanceof BsonDocument id) {
                     reporter.warn("The restored cluster will resume the DDL operation " + id.toJson()
                             + ". To exclude it, use --before.");
+                }
+            }
+            for (BsonDocument collection :
+                    manifest.isSharded() ? StoredRows.all(view, COLLECTIONS) : List.<BsonDocument>of()) {
+                for (String pending : CatalogRequests.pendingIn(collection).keySet()) {
+                    reporter.warn("The restored cluster will resume " + pending + " on "
+                            + collection.getString("_id").getValue() + ". To exclude it, use --before.");
                 }
             }
             if (!StoredRows.all(view, USERS).isEmpty()) {
