@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -123,8 +124,11 @@ final class ClusterProbe {
         return number(runOnConfig("config", new Document("count", collection).append("query", filter)), "n");
     }
 
+    /** Omits the entries of global indexes, whose shard key no user can change. */
     List<BsonDocument> shardedCollections() {
-        return find("collections", new Document("unsplittable", new Document("$ne", true)));
+        return find("collections", new Document("unsplittable", new Document("$ne", true))).stream()
+                .filter(stored -> !GlobalIndex.holdsEntries(Namespace.parse(text(stored, "_id"))))
+                .toList();
     }
 
     /** Returns the routers that pinged in the last minute. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.server.embedded.ClusterSettings;
 import java.io.IOException;
@@ -45,6 +46,18 @@ class MonitorCommandsTest {
         return console.admin
                 .run(format("{keyHeatMap: 'd.%s', seconds: 120}", collection))
                 .get(kind, Document.class);
+    }
+
+    @Test
+    void overviewOmitsTheEntriesOfGlobalIndexes() {
+        var indexed = console.shard("indexed", "k.a");
+        indexed.createIndex(
+                new Document("e", 1), new IndexOptions().storageEngine(Document.parse("{ostraka: {global: true}}")));
+        assertThat(list(console.admin.run("{clusterOverview: 1}"), "collections"))
+                .map(each -> each.getString("ns"))
+                .contains("d.indexed")
+                .noneMatch(name -> name.contains("globalIndex"));
+        indexed.drop();
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.ostraka.node.command.write;
 
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.DeclaredCommand;
@@ -12,6 +10,7 @@ import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
@@ -153,7 +153,10 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         RawDocument reply = run(commands.get(name), new Fields(name, namespace.database(), body, Map.of()), operation);
         RawCursor errors = reply.find("writeErrors");
         if (errors != null) {
-            throw FAILED_TO_PARSE.because("applyOps cannot apply an entry for %s: %s", namespace, errors.value());
+            BsonDocument error =
+                    errors.value().asArray().getFirst().asDocument().clone();
+            error.remove("index");
+            throw CommandException.fromReply(error);
         }
     }
 
