@@ -43,6 +43,8 @@ public final class MemoryBudget {
         REPLIES("replies", 50),
         /** Large documents decoded into objects while an update is evaluated. */
         DECODED("decodedDocuments", 50),
+        /** Global index entries that a router is writing. */
+        INDEX_ENTRIES("globalIndexEntries", 25),
         /** Sorts, groups and other query operators. */
         OPERATORS("operators", 60),
         /** Cursors and transactions, which hold memory between requests. */

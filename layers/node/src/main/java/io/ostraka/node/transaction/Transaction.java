@@ -41,6 +41,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Transaction {
+    /** The objects behind one change, which outweigh the bytes of a small document or key. */
+    private static final long CHANGE_HEAP_BYTES = 160;
+
     enum State {
         IN_PROGRESS,
         /** Only its coordinator can end it. */
@@ -299,7 +302,7 @@ public final class Transaction {
 
     /** Changes are held twice: for the commit, and in the overlay. */
     private synchronized void reserve(long bytes) {
-        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(2 * bytes)) {
+        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(2 * bytes + CHANGE_HEAP_BYTES * overlaid)) {
             throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
         }
     }

@@ -18,6 +18,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.core.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -111,6 +112,26 @@ class GlobalIndexTest {
 
     private static void assertDuplicate(ThrowingCallable write) {
         assertThatThrownBy(write).hasMessageContaining("E11000");
+    }
+
+    @Test
+    void manyEntriesWaitForMemoryWhileFewDoNot() {
+        create(EMAIL);
+        MemoryBudget budget = MemoryBudget.HEAP;
+        MemoryBudget.Use entries = MemoryBudget.Use.INDEX_ENTRIES;
+        CompletableFuture<Void> large;
+        try (MemoryBudget.Reservation all = budget.open(entries)) {
+            Awaiting.await(() -> all.tryGrowTo(budget.limit(entries)));
+            large = CompletableFuture.runAsync(
+                    () -> users.insertOne(
+                            user(0, 15, IntStream.range(0, 1_000).boxed().toList())),
+                    Thread.ofPlatform()::start);
+            Awaiting.await(() -> budget.waiting(entries) > 0);
+            assertThat(budget.reserved(MemoryBudget.Use.RETAINED)).isGreaterThan(160_000);
+            users.insertOne(user(1, 15, "small"));
+        }
+        large.join();
+        assertThat(users.countDocuments()).isEqualTo(2);
     }
 
     @Test
