@@ -112,9 +112,13 @@ public final class GlobalIndexLookup {
 
     /** Without a common snapshot, a secondary can lack the entries of documents that another shard would return. */
     private boolean mayLag(Optional<BsonTimestamp> snapshot) {
-        return snapshot.isEmpty()
-                && !ReadTimes.readsPrimary(operation)
-                && SnapshotTime.of(operation).isEmpty();
+        return !hasSnapshot(snapshot) && !ReadTimes.readsPrimary(operation);
+    }
+
+    private boolean hasSnapshot(Optional<BsonTimestamp> chosen) {
+        return chosen.isPresent()
+                || operation.isInTransaction()
+                || SnapshotTime.of(operation).isPresent();
     }
 
     private static Target withoutIndex(Target target) {
@@ -145,16 +149,13 @@ public final class GlobalIndexLookup {
                 request.apply(shard, entries.addVersions(find(namespace, ranges, bounds.isPoints()), shard))));
         contacted = byShard.keySet();
         Set<ShardId> owners = new TreeSet<>();
-        for (ShardAnswer answer : services.gather()
-                .ask(
-                        namespace.database(),
-                        time.map(at -> ReadTimes.at(at, requests)).orElse(requests),
-                        operation)) {
-            if (answer instanceof ShardAnswer.Failed failed) {
-                recover(failed.error(), entries);
-                return candidates;
-            }
-            if (!addOwners(answer.replyOrThrow(), owners)) {
+        if (!readOwners(entries, time.map(at -> ReadTimes.at(at, requests)).orElse(requests), owners)) {
+            return candidates;
+        }
+        if (requests.size() > 1 && !hasSnapshot(time) && !owners.containsAll(candidates)) {
+            // Only a common snapshot finds a document whose entry an update is moving between these shards.
+            // The replies above have advanced this router's time past every acknowledged write.
+            if (!readOwners(entries, ReadTimes.at(services.gather().times().next(), requests), owners)) {
                 return candidates;
             }
         }
@@ -165,6 +166,21 @@ public final class GlobalIndexLookup {
                         .findFirst()
                         .orElse(candidates.iterator().next()))
                 : owners;
+    }
+
+    /** Adds the owners that the entries name. Returns false if there may be others. */
+    private boolean readOwners(Routing entries, List<ShardRequest> requests, Set<ShardId> owners) {
+        entriesRead = 0;
+        for (ShardAnswer answer : services.gather().ask(entries.namespace().database(), requests, operation)) {
+            if (answer instanceof ShardAnswer.Failed failed) {
+                recover(failed.error(), entries);
+                return false;
+            }
+            if (!addOwners(answer.replyOrThrow(), owners)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** A query that cannot read the index is still correct on all its candidates, unless the error has aborted its transaction. */

@@ -135,6 +135,21 @@ class GlobalIndexTest {
     }
 
     @Test
+    void aLookupOfSeveralValuesFindsADocumentThatChangesBetweenThem() {
+        create(EMAIL);
+        users.insertOne(user(0, 25, 0));
+        List<Integer> values = IntStream.range(0, 10).boxed().toList();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> IntStream.range(0, 150)
+                .forEach(i -> users.updateOne(Filters.eq("k", 25), Updates.set("email", i % values.size()))));
+        int missed = 0;
+        while (!writer.isDone()) {
+            missed += users.find(Filters.in("email", values)).first() == null ? 1 : 0;
+        }
+        writer.join();
+        assertThat(missed).isZero();
+    }
+
+    @Test
     void aLargeIdKeepsAllItsEntries() {
         create("{key: {email: 1}, name: 'email_1', global: true}");
         users.insertOne(user(0, 15, IntStream.range(0, 500).boxed().toList()).append("_id", "x".repeat(1 << 20)));
