@@ -25,13 +25,11 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What Ratis calls with decided entries, in order and on one thread. It may throw only when storage fails: Ratis stops the
- * member then.
- */
+/** Applies committed entries, in order and on one thread of Ratis. A storage failure closes the member. */
 final class EntryApplier extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
 
@@ -68,6 +66,7 @@ final class EntryApplier extends BaseStateMachine {
     private final RaftFiles files;
     private long sinceCheckpoint;
     private long checkpointIndex;
+    private volatile Throwable failure;
     private volatile CompletableFuture<Long> purging = CompletableFuture.completedFuture(0L);
 
     EntryApplier(
@@ -116,16 +115,44 @@ final class EntryApplier extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto logged = transaction.getLogEntry();
         var data = logged.getStateMachineLogEntry().getLogData();
-        try {
-            apply(logged.getTerm(), logged.getIndex(), RaftEntry.decode(data.asReadOnlyByteBuffer()));
-        } catch (RuntimeException | Error e) {
-            events.failed(e);
-            throw e;
+        if (!tryStorage(
+                () -> apply(logged.getTerm(), logged.getIndex(), RaftEntry.decode(data.asReadOnlyByteBuffer())))) {
+            return CompletableFuture.failedFuture(failure);
         }
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         sinceCheckpoint += data.size();
         events.applied(sinceCheckpoint, logged.getIndex() - checkpointIndex);
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /**
+     * Runs an action unless storage has failed, and returns whether it succeeded. An exception must not reach Ratis: if the
+     * member is already closing, the applying thread would spin forever and block the shutdown.
+     */
+    private boolean tryStorage(CheckedRunnable<IOException> action) {
+        if (failure == null) {
+            try {
+                action.run();
+            } catch (IOException | RuntimeException | Error e) {
+                stop(e);
+            }
+        }
+        return failure == null;
+    }
+
+    private void stop(Throwable cause) {
+        failure = cause;
+        events.failed(cause);
+        // Closing waits for the applying thread.
+        Thread.ofPlatform().daemon().name("raft-close-" + getId()).start(() -> {
+            try {
+                RaftServer server = getServer().join();
+                CacheEviction.stop(server, getGroupId());
+                server.getDivision(getGroupId()).close();
+            } catch (IOException e) {
+                LOG.debug("The member is already closed", e);
+            }
+        });
     }
 
     private void apply(long term, long index, RaftEntry entry) {
@@ -161,14 +188,16 @@ final class EntryApplier extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        super.notifyTermIndexUpdated(term, index);
-        reached(term);
+        if (failure == null) {
+            super.notifyTermIndexUpdated(term, index);
+            reached(term);
+        }
     }
 
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
-        if (!partial.isEmpty() || at.getIndex() < 0 || !files.beginWrite()) {
+        if (failure != null || !partial.isEmpty() || at.getIndex() < 0 || !files.beginWrite()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
@@ -179,8 +208,8 @@ final class EntryApplier extends BaseStateMachine {
                 purging = log.purge(retention.truncationIndex(at.getIndex()));
             }
         } catch (RuntimeException | Error e) {
-            events.failed(e);
-            throw e;
+            stop(e);
+            throw new IOException("Cannot take a checkpoint", e); // Ratis only logs this type.
         } finally {
             files.endWrite();
         }
@@ -214,7 +243,11 @@ final class EntryApplier extends BaseStateMachine {
 
     /** A checkpoint of the leader has taken the place of ours. */
     @Override
-    public void reinitialize() throws IOException {
+    public void reinitialize() {
+        tryStorage(this::loadReceived);
+    }
+
+    private void loadReceived() throws IOException {
         checkpoints.find();
         Checkpoints.Checkpoint received =
                 checkpoints.latest().orElseThrow(() -> new IOException("The received checkpoint is missing"));
@@ -254,7 +287,7 @@ final class EntryApplier extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        kept.note(term, index, configuration);
+        tryStorage(() -> kept.note(term, index, configuration));
         events.changed();
     }
 

@@ -59,6 +59,14 @@ final class LeaderMonitor implements AutoCloseable {
                 context.clock().nanos()));
     }
 
+    /** Whether this member has stopped waiting for its last leader, or had none. */
+    boolean hasTimedOut() {
+        Contact contact = last.get();
+        return contact == null
+                || TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - contact.nanos())
+                        >= context.election().millis();
+    }
+
     /** Stops waiting for the last leader. */
     void forget() {
         last.set(null);

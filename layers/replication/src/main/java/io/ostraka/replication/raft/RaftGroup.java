@@ -513,7 +513,7 @@ public final class RaftGroup implements ReplicaGroup {
         }
     }
 
-    private RaftServer.Division division() {
+    RaftServer.Division division() {
         try {
             return server.getDivision(groupId);
         } catch (IOException gone) {

@@ -3,6 +3,8 @@ package io.ostraka.replication.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
@@ -54,5 +56,14 @@ final class RaftMessages {
             throw new IOException("The member replied: " + body(reply).toStringUtf8());
         }
         return body(reply);
+    }
+
+    /** Returns the header of an unsuccessful reply. */
+    static RaftRpcReplyProto.Builder replyTo(RaftRpcRequestProto header) {
+        return RaftRpcReplyProto.newBuilder()
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setCallId(header.getCallId());
     }
 }

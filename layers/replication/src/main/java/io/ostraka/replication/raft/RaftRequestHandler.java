@@ -1,6 +1,8 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -9,7 +11,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -19,6 +21,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.IOUtils;
@@ -34,6 +37,12 @@ final class RaftRequestHandler {
     private final MemberRpc rpc;
     private final LeaderMonitor leader;
     private final DemotionGuard demotion = new DemotionGuard();
+
+    /**
+     * Serializes votes and changes to the log. Ratis releases its own lock between accepting entries and appending them, so
+     * it could acknowledge an entry after voting for a candidate that lacks it. Heartbeats and pre-votes do not wait.
+     */
+    private final Object logOrder = new Object();
 
     RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader) {
         this.server = server;
@@ -82,7 +91,14 @@ final class RaftRequestHandler {
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
-        RequestVoteReplyProto reply = server.requestVote(request);
+        RequestVoteReplyProto reply;
+        if (request.getPreVote()) {
+            reply = decideVote(request);
+        } else {
+            synchronized (logOrder) {
+                reply = decideVote(request);
+            }
+        }
         var division = division(request.getServerRequest());
         demotion.update(division);
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
@@ -98,6 +114,13 @@ final class RaftRequestHandler {
             rpc.extendFirstElection(context.times().electionMin());
         }
         return reply;
+    }
+
+    private RequestVoteReplyProto decideVote(RequestVoteRequestProto request) throws IOException {
+        Optional<RequestVoteReplyProto> granted = leader.hasTimedOut()
+                ? OutdatedVoter.vote(division(request.getServerRequest()), request)
+                : Optional.empty();
+        return granted.isPresent() ? granted.get() : server.requestVote(request);
     }
 
     private AppendEntriesReplyProto append(AppendEntriesRequestProto request, boolean writable) throws IOException {
@@ -116,7 +139,7 @@ final class RaftRequestHandler {
     /** Appends entries and waits for the log. Ratis never completes the writes that are queued when it closes a member. */
     private AppendEntriesReplyProto store(AppendEntriesRequestProto request) throws IOException {
         var division = division(request.getServerRequest());
-        var reply = ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+        var reply = enqueue(division, request);
         while (true) {
             try {
                 return reply.get(1, TimeUnit.SECONDS);
@@ -129,6 +152,29 @@ final class RaftRequestHandler {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("Interrupted while storing entries", e);
+            }
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> enqueue(
+            RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+        var protocol = (RaftServerAsynchronousProtocol) division;
+        if (request.getEntriesCount() == 0) {
+            return protocol.appendEntriesAsync(request);
+        }
+        synchronized (logOrder) {
+            if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
+                prepareForPromotion(division);
+            }
+            return protocol.appendEntriesAsync(request);
+        }
+    }
+
+    /** Stops a non-voter's unused timer. To promote it, Ratis would wait for that thread while holding a lock that it needs. */
+    private static void prepareForPromotion(RaftServer.Division division) throws IOException {
+        synchronized (division) {
+            if (division.getInfo().isListener()) {
+                RatisInternals.stopElectionTimer(division);
             }
         }
     }
@@ -146,11 +192,7 @@ final class RaftRequestHandler {
         LockSupport.parkNanos(DECLINE_DELAY_NANOS); // The primary retries at once.
         long committed = division.getRaftLog().getLastCommittedIndex();
         return AppendEntriesReplyProto.newBuilder()
-                .setServerReply(RaftRpcReplyProto.newBuilder()
-                        .setRequestorId(header.getRequestorId())
-                        .setReplyId(header.getReplyId())
-                        .setRaftGroupId(header.getRaftGroupId())
-                        .setCallId(header.getCallId()))
+                .setServerReply(RaftMessages.replyTo(header))
                 .setTerm(request.getLeaderTerm())
                 .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
                 .setNextIndex(committed + 1)
@@ -164,12 +206,39 @@ final class RaftRequestHandler {
         if (!context.files().acceptsEntries()) {
             throw new IOException("The disk of this member is full");
         }
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        InstallSnapshotReplyProto reply;
+        synchronized (logOrder) {
+            reply = server.installSnapshot(withSafeConfiguration(request));
+        }
         demotion.update(division(request.getServerRequest()));
         if (reply.getServerReply().getSuccess()) {
             context.incoming().chunkReceived(request.getSnapshotChunk());
         }
         return reply;
+    }
+
+    /** Ratis adopts and stores the configuration of every chunk, even of one that it rejects as outdated. */
+    private InstallSnapshotRequestProto withSafeConfiguration(InstallSnapshotRequestProto request) throws IOException {
+        var division = division(request.getServerRequest());
+        var chunk = request.getSnapshotChunk();
+        long index = chunk.getTermIndex().getIndex();
+        LogEntryProto configuration = request.getLastRaftConfigurationLogEntryProto();
+        boolean outdated = request.getLeaderTerm() < division.getInfo().getCurrentTerm()
+                || index <= division.getRaftLog().getLastCommittedIndex();
+        boolean repeated = chunk.getRequestIndex() > 0
+                && !chunk.getDone()
+                && division.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(configuration));
+        var safe = request.toBuilder();
+        if (outdated || repeated) {
+            safe.clearLastRaftConfigurationLogEntryProto();
+        } else if (chunk.getDone()
+                && configuration.getIndex() > index
+                && division.getRaftLog().getTermIndex(index) == null) {
+            // The next append discards all configurations after the checkpoint, which could leave none.
+            // Ratis cannot start if its log has another configuration at the same index.
+            safe.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(index);
+        }
+        return safe.build();
     }
 
     private AbstractMessage resume(InstallSnapshotRequestProto request) throws IOException {
@@ -181,6 +250,8 @@ final class RaftRequestHandler {
         checkRecipient(request.getServerRequest());
         rpc.checkElectable(); // Otherwise it would end the leader's term and request no votes.
         leader.forget();
-        return server.startLeaderElection(request);
+        synchronized (logOrder) {
+            return server.startLeaderElection(request);
+        }
     }
 }

@@ -26,6 +26,7 @@ final class FileState implements ReplicatedState {
     private int restores;
     private int saves;
     private volatile Runnable preparation = () -> {};
+    private volatile Runnable beforeApply = () -> {};
 
     FileState(Path folder) {
         file = folder.resolve(FILE);
@@ -38,6 +39,7 @@ final class FileState implements ReplicatedState {
 
     @Override
     public synchronized List<Long> apply(List<LogEntry> entries) {
+        beforeApply.run();
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term() && entry.proposal().length > 0) {
                 // Concurrent tests share the heap, and some give each member 60 MB of the same texts.
@@ -92,6 +94,10 @@ final class FileState implements ReplicatedState {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    void onApply(Runnable action) {
+        beforeApply = action;
     }
 
     /** Replaces the preparation of each checkpoint. */

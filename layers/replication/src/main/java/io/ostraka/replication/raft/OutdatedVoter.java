@@ -1,0 +1,50 @@
+package io.ostraka.replication.raft;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Votes on a member that has missed the reconfiguration that made it or the candidate a voter. In Raft only the candidate's
+ * configuration counts. Ratis also consults the voter's, which can leave a running majority without a leader.
+ */
+@NullMarked
+final class OutdatedVoter {
+    private OutdatedVoter() {}
+
+    /** Returns a granted vote, or empty to leave the decision to Ratis. */
+    static Optional<RequestVoteReplyProto> vote(RaftServer.Division division, RequestVoteRequestProto request)
+            throws IOException {
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        synchronized (division) { // Ratis's own lock
+            DivisionInfo info = division.getInfo();
+            boolean bothVote = !info.isListener()
+                    && division.getRaftConf().getCurrentPeers().stream()
+                            .anyMatch(peer -> peer.getId().equals(candidate));
+            if (bothVote || info.isLeader() || info.getLifeCycleState() != LifeCycle.State.RUNNING) {
+                return Optional.empty();
+            }
+            // Unless the candidate's log is ahead, it is the candidate that has missed a reconfiguration.
+            TermIndex last = RatisInternals.lastEntry(division);
+            if (last == null || last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) >= 0) {
+                return Optional.empty();
+            }
+            if (!request.getPreVote() && !RatisInternals.grantVote(division, request.getCandidateTerm(), candidate)) {
+                return Optional.empty();
+            }
+            return Optional.of(RequestVoteReplyProto.newBuilder()
+                    .setServerReply(
+                            RaftMessages.replyTo(request.getServerRequest()).setSuccess(true))
+                    .setTerm(info.getCurrentTerm())
+                    .setLastEntry(last.toProto())
+                    .build());
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.Allowed;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the election methods that Ratis does not make public. The caller holds the division's monitor. */
+@NullMarked
+final class RatisInternals {
+    private RatisInternals() {}
+
+    /** Returns the last entry of the log, or of the checkpoint if the log is empty. */
+    static @Nullable TermIndex lastEntry(RaftServer.Division division) throws IOException {
+        return (TermIndex) call(call(division, "getState"), "getLastEntry");
+    }
+
+    /** Enters a term and stores a vote. Returns false if the term has ended or its vote went to another candidate. */
+    static boolean grantVote(RaftServer.Division division, long term, RaftPeerId candidate) throws IOException {
+        Object state = call(division, "getState");
+        Object chosen = call(state, "getVotedFor");
+        long current = division.getInfo().getCurrentTerm();
+        if (term < current || (term == current && chosen != null && !chosen.equals(candidate))) {
+            return false;
+        }
+        call(division, "changeToFollowerAndPersistMetadata", term, /* allowListener */ true, "vote");
+        call(state, "grantVote", candidate);
+        call(state, "persistMetadata");
+        return true;
+    }
+
+    /** Stops the election timer without waiting for its thread. */
+    static void stopElectionTimer(RaftServer.Division division) throws IOException {
+        call(call(division, "getRole"), "shutdownFollowerState");
+    }
+
+    @Allowed("calls package-private methods of Ratis")
+    private static @Nullable Object call(@Nullable Object owner, String name, Object... arguments) throws IOException {
+        try {
+            for (Method method : Objects.requireNonNull(owner).getClass().getDeclaredMethods()) {
+                if (method.getName().equals(name) && method.getParameterCount() == arguments.length) {
+                    method.setAccessible(true);
+                    return method.invoke(owner, arguments);
+                }
+            }
+            throw new NoSuchMethodException(name);
+        } catch (InvocationTargetException e) {
+            throw new IOException("Ratis failed in " + name + ": " + e.getCause(), e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis runs elections in another way", e);
+        }
+    }
+}
