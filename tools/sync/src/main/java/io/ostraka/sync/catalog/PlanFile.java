@@ -30,8 +30,11 @@ public final class PlanFile {
         Map<String, BsonDocument> entries = new LinkedHashMap<>();
         for (Path file : files) {
             try {
-                for (BsonValue listed :
-                        BsonDocument.parse(Files.readString(file)).getArray("collections")) {
+                String json = Files.readString(file);
+                if (json.isBlank()) {
+                    throw new IllegalArgumentException("the file is empty");
+                }
+                for (BsonValue listed : BsonDocument.parse(json).getArray("collections")) {
                     BsonDocument entry = entry(listed.asDocument());
                     String parent = text(entry, "colocateWith");
                     if (!parent.isEmpty()
