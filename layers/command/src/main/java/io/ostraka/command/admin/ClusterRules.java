@@ -63,9 +63,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
 
     @Override
     public Optional<RawDocument> apply(String database, RawDocument request) {
-        if (parameters.writesBlocked() && endsByWriting(request)) {
-            checkWrite(database);
-        }
+
         Optional<RawDocument> ruled = queries.apply(database, request);
         long millis = parameters.readMaxTimeMillis();
         if (millis == 0 || !READS.contains(request.firstName()) || request.find("maxTimeMS") != null) {
@@ -76,15 +74,6 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
                 .elements(whole)
                 .put("maxTimeMS", millis)
                 .build());
-    }
-
-    /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}. */
-    public static boolean endsByWriting(RawDocument request) {
-        return "aggregate".equals(request.firstName())
-                && request.get("pipeline") instanceof BsonArray pipeline
-                && !pipeline.isEmpty()
-                && pipeline.getLast() instanceof BsonDocument last
-                && (last.containsKey("$out") || last.containsKey("$merge"));
     }
 
     @Override

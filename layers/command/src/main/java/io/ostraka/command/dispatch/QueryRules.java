@@ -1,6 +1,7 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 
 /** Applies cluster-wide settings to client requests. Must be thread-safe and fast. */
@@ -23,4 +24,7 @@ public interface QueryRules {
 
     /** Throws UserWritesBlocked if user writes are blocked. */
     void checkWrite(String database);
+
+    /** Waits until {@link #checkWrite} cannot miss a write block that has been confirmed. */
+    default void awaitWriteBlockState(Operation operation) {}
 }

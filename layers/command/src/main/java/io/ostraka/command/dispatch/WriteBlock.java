@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
@@ -8,6 +9,7 @@ import io.ostraka.core.operation.Operations;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -35,10 +37,17 @@ public final class WriteBlock {
             return;
         }
         if (CROSS_DATABASE.contains(command.name())) {
+            rules.awaitWriteBlockState(operation);
             check(rules, "", operation.client());
         } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
                 && !command.needs().isClusterWide()) {
+            if (!SYSTEM_DATABASES.contains(operation.database())) {
+                rules.awaitWriteBlockState(operation);
+            }
             check(rules, operation.database(), operation.client());
+        } else if (command.name().equals("aggregate") && endsByWriting(operation.request())) {
+            rules.awaitWriteBlockState(operation);
+            rules.checkWrite(operation.database());
         }
     }
 
@@ -73,5 +82,14 @@ public final class WriteBlock {
                 && client.metadata().get().get("application") instanceof BsonDocument application
                 && new BsonString(BYPASSING_APPLICATION).equals(application.get("name"))
                 && client.permit().mayBypassWriteBlock();
+    }
+
+    /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}. */
+    private static boolean endsByWriting(RawDocument request) {
+        return "aggregate".equals(request.firstName())
+                && request.get("pipeline") instanceof BsonArray pipeline
+                && !pipeline.isEmpty()
+                && pipeline.getLast() instanceof BsonDocument last
+                && (last.containsKey("$out") || last.containsKey("$merge"));
     }
 }

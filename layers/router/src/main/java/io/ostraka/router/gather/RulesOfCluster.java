@@ -34,6 +34,9 @@ public final class RulesOfCluster implements QueryRules {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
+    private static final long WRITE_TIMEOUT_MILLIS = 30_000;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
     /**
      * @param number orders requests, so that a late reply does not replace a newer one
      * @param time the cluster time at which the config servers reported the write block's state
@@ -172,14 +175,26 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     /** Rules older than the wait of {@link #awaitOthers} can lack a confirmed write block, so a write reads them again. */
-    private ClusterRules knownForWrite() {
-        Known last = known.get();
-        if (last != null
-                && (!last.confirmed
-                        || services.clock().nanos() - last.atNanos >= FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L)) {
-            refresh();
+    @Override
+    public void awaitWriteBlockState(Operation operation) {
+        if (isCurrent()) {
+            return;
         }
-        return known();
+        Deadline deadline = Deadline.in(services.clock(), WRITE_TIMEOUT_MILLIS);
+        for (refresh(); !isCurrent(); refresh()) {
+            if (deadline.hasPassed()) {
+                throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
+                        "Cannot write because this router reaches neither the config servers nor a shard");
+            }
+            operation.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    private boolean isCurrent() {
+        Known last = known.get();
+        return last != null
+                && last.confirmed
+                && services.clock().nanos() - last.atNanos < FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L;
     }
 
     public AnalyzerSettings analyzers() {
@@ -188,11 +203,11 @@ public final class RulesOfCluster implements QueryRules {
 
     @Override
     public Optional<RawDocument> apply(String database, RawDocument request) {
-        return (ClusterRules.endsByWriting(request) ? knownForWrite() : known()).apply(database, request);
+        return known().apply(database, request);
     }
 
     @Override
     public void checkWrite(String database) {
-        knownForWrite().checkWrite(database);
+        known().checkWrite(database);
     }
 }

@@ -99,6 +99,11 @@ class WriteBlockTest {
                             blocked ? "code" : "n",
                             new BsonInt32(blocked ? ErrorCode.USER_WRITES_BLOCKED.number() : 1));
         }
+        loseRequests(network, "settings");
+        world.clock().pause(2 * ASKS_BY_ITSELF_NANOS);
+        assertThat(ask(network, world.routers().getLast(), insert))
+                .as("seed %d, without any reply", seed)
+                .containsEntry("code", new BsonInt32(ErrorCode.CONFIG_SERVER_UNREACHABLE.number()));
     }
 
     private static void loseRequests(LossyNetwork network, String text) {
