@@ -1,0 +1,252 @@
+package io.ostraka.replication.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.replication.Fate;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Forces races between replication, elections, reconfiguration and shutdown. */
+@Execution(ExecutionMode.CONCURRENT)
+class RaftRacesTest extends RaftFixture {
+    @Test
+    void aMemberThatClosesWithAnUnwrittenEntryRepliesAndCatchesUpLater() throws Exception {
+        Node leader = new Node(101);
+        Node slow = new Node(102);
+        leader.create(List.of(leader.member()));
+        leader(List.of(leader));
+        // Ratis calls this hook when a log's writer thread starts. No other test has this member's ID.
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CodeInjectionForTesting.put(
+                "SegmentedRaftLogWorker.runWorker",
+                (member, _, _) -> slow.id.toString().equals(String.valueOf(member)) && released.join());
+        slow.create(List.of());
+        var added = leader.group.setMembers(List.of(leader.member(), slow.member()));
+        until(() -> slow.group.logEnd().index() > 0);
+        slow.stop();
+        released.complete(true);
+        until(() -> !slow.group.files().hasWriters());
+        slow.reopen();
+        added.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        write(leader, "after");
+    }
+
+    /** Starts a group whose log has a checkpoint, then two large entries, then its newest configuration. */
+    private Node leaderElectedAfterItsCheckpoint() throws Exception {
+        Node leader = new Node(1);
+        leader.create(List.of(leader.member()));
+        write(leader(List.of(leader)), "saved");
+        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        write(leader, "x".repeat(2 << 20));
+        leader.stop();
+        leader.reopen();
+        return leader(List.of(leader));
+    }
+
+    private static void setMembers(Node leader, RaftMember... members) throws Exception {
+        leader.group.setMembers(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aDelayedCheckpointChunkKeepsTheNewerConfiguration() throws Exception {
+        Node leader = leaderElectedAfterItsCheckpoint();
+        CompletableFuture<byte[]> chunk = new CompletableFuture<>();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.SNAPSHOT) {
+                chunk.complete(request);
+            }
+            return request;
+        };
+        Node added = new Node(2);
+        added.create(List.of());
+        setMembers(leader, leader.member(), added.member());
+        var _ = added.group.answer(chunk.join());
+        assertThat(added.group.members()).as("in the chunk's term").hasSize(2);
+        leader.stop();
+        leader.reopen();
+        leader(List.of(leader, added));
+        var _ = added.group.answer(chunk.join());
+        assertThat(added.group.members()).as("in a later term").hasSize(2);
+    }
+
+    @Test
+    void aMemberKeepsAConfigurationWhileItCatchesUpFromACheckpoint() throws Exception {
+        Node leader = leaderElectedAfterItsCheckpoint();
+        Node added = new Node(2);
+        added.create(List.of());
+        Set<Integer> sizes = ConcurrentHashMap.newKeySet();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.APPEND && request.length > 10_000) {
+                sizes.add(added.group.members().size());
+            }
+            return request;
+        };
+        setMembers(leader, leader.member(), added.member());
+        assertThat(sizes).isNotEmpty().doesNotContain(0);
+    }
+
+    @Test
+    void aMemberGainsItsVoteWhileItsElectionTimerExpires() throws Exception {
+        times = RaftTimes.DEFAULT;
+        electionTimeout = 600_000;
+        Node leader = new Node(201);
+        Node promoted = new Node(202);
+        RaftMember nonVoter = new RaftMember(promoted.id, promoted.id.toString(), 0, false);
+        leader.create(List.of(leader.member()));
+        promoted.create(List.of(leader.member(), nonVoter));
+        setMembers(leader(List.of(leader)), leader.member(), nonVoter);
+        until(promoted.group::isSettled);
+        List<Thread> timers = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches(promoted.id + ".*FollowerState"))
+                .toList();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.APPEND
+                    && AppendEntriesRequestProto.parseFrom(RaftMessages.body(request)).getEntriesList().stream()
+                            .map(LogEntryProto::getConfigurationEntry)
+                            .anyMatch(next -> next.getPeersCount() == 2 && next.getOldPeersCount() == 0)) {
+                synchronized (promoted.group.division()) {
+                    while (timers.stream()
+                            .anyMatch(timer -> timer.isAlive() && timer.getState() != Thread.State.BLOCKED)) {
+                        LockSupport.parkNanos(POLL_NANOS);
+                    }
+                    var _ = promoted.group.answer(request);
+                }
+            }
+            return request;
+        };
+        setMembers(leader, leader.member(), promoted.member());
+        write(leader, "after");
+    }
+
+    @Test
+    void aMemberClosesEvenIfItsStoreFailsMeanwhile() throws Exception {
+        Node only = new Node(1);
+        only.create(List.of(only.member()));
+        leader(List.of(only));
+        Thread closer = Thread.ofPlatform().daemon().unstarted(only::stop);
+        only.state.onApply(() -> {
+            closer.start();
+            while (Thread.getAllStackTraces().values().stream()
+                    .flatMap(Stream::of)
+                    .noneMatch(frame -> frame.getMethodName().equals("stopAndJoin"))) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            throw new IllegalStateException("The disk has failed");
+        });
+        CompletableFuture<Fate> fate = only.group.propose(leadership(only), "committed".getBytes(UTF_8));
+        until(() -> closer.getState() == Thread.State.TERMINATED);
+        assertThat(fate).isCompletedExceptionally();
+        only.reopen();
+        until(() -> only.state.texts().equals(List.of("committed")));
+    }
+
+    @Test
+    void aMemberVotesForOneThatWasAddedInItsAbsence() throws Exception {
+        List<Node> all = three();
+        Node leader = leader(all);
+        List<Node> others = all.stream().filter(node -> node != leader).toList();
+        Node absent = others.getFirst();
+        absent.stop();
+        Node added = new Node(4);
+        added.create(List.of());
+        setMembers(leader, leader.member(), absent.member(), others.getLast().member(), added.member());
+        setMembers(leader, leader.member(), absent.member(), added.member());
+        until(added.group::isSettled);
+        others.getLast().stop();
+        leader.stop();
+        absent.reopen();
+        write(leader(List.of(absent, added)), "after");
+    }
+
+    @Test
+    void aMemberThatMissedItsPromotionVotes() throws Exception {
+        times = RaftTimes.DEFAULT;
+        Node leader = new Node(1);
+        Node second = new Node(2);
+        Node absent = new Node(3);
+        RaftMember nonVoter = new RaftMember(absent.id, absent.id.toString(), 0, false);
+        electionTimeout = 600_000;
+        leader.create(List.of(leader.member()));
+        second.create(List.of());
+        absent.create(List.of(leader.member(), second.member(), nonVoter));
+        setMembers(leader(List.of(leader)), leader.member(), second.member(), nonVoter);
+        write(leader, "before");
+        until(() -> absent.state.texts().size() == 1);
+        absent.stop();
+        setMembers(leader, leader.member(), second.member(), absent.member());
+        until(second.group::isSettled);
+        leader.stop();
+        electionTimeout = 1;
+        absent.reopen();
+        leader(List.of(second, absent));
+    }
+
+    @Test
+    void aMemberDoesNotBothAcknowledgeAnEntryAndVoteForACandidateWithoutIt() throws Exception {
+        List<Node> all = three();
+        Node leader = leader(all);
+        List<Node> others = all.stream().filter(node -> node != leader).toList();
+        Node voter = others.getFirst();
+        leader.group.withhold(true);
+        others.getLast().group.withhold(true);
+        CompletableFuture<Boolean> healed = new CompletableFuture<>();
+        AtomicBoolean campaigning = new AtomicBoolean();
+        intercept = (member, request) -> {
+            campaigning.compareAndSet(false, request[0] == RaftMessages.VOTE && member.equals(others.getLast().id));
+            healed.join();
+            return request;
+        };
+        until(() -> campaigning.get() && voter.group.leader().isEmpty());
+        var header = RaftRpcRequestProto.newBuilder()
+                .setReplyId(voter.member().peer().getId().toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(INCARNATION)));
+        var end = voter.group.division().getRaftLog().getLastEntryTermIndex().toProto();
+        byte[] append = RaftMessages.encode(
+                RaftMessages.APPEND,
+                AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(header.setRequestorId(
+                                leader.member().peer().getId().toByteString()))
+                        .setLeaderTerm(end.getTerm())
+                        .setPreviousLog(end)
+                        .addEntries(LogProtoUtils.toLogEntryProto(0, end.getTerm(), end.getIndex() + 1))
+                        .build());
+        byte[] vote = RaftMessages.encode(
+                RaftMessages.VOTE,
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(header.setRequestorId(
+                                others.getLast().member().peer().getId().toByteString()))
+                        .setCandidateTerm(end.getTerm() + 1)
+                        .setCandidateLastEntry(end)
+                        .build());
+        // Ratis accepts the append, and stores its entry only when the voter's own election has ended.
+        var appended = CompletableFuture.supplyAsync(() -> voter.group.answer(append), Thread::startVirtualThread);
+        until(() -> appended.isDone() || voter.group.leader().isPresent());
+        var voted = RequestVoteReplyProto.parseFrom(RaftMessages.checked(voter.group.answer(vote)));
+        healed.complete(true);
+        assertThat(AppendEntriesReplyProto.parseFrom(RaftMessages.checked(appended.join()))
+                        .getServerReply()
+                        .getSuccess())
+                .isTrue();
+        assertThat(voted.getServerReply().getSuccess()).as("vote granted").isFalse();
+    }
+}
