@@ -111,6 +111,7 @@ class SyncSafetyTest {
         target.admin(
                 "{update: 'ostraka_sync', updates: [{q: {_id: 'job'}, u: {$set: {phase: 'COMMITTED', owner: 'killed', cutover: true}}}]}");
         assertThat(source.start("", target).exitsWith(1)).contains("decided but unfinished");
+        assertThat(source.start("check", target).exitsWith(1)).contains("decided but unfinished");
         assertThat(new SyncProcess(List.of("abort", "--to", target.uri)).exitsWith(1))
                 .contains("unfinished");
         assertThat(target.isWritable()).isFalse();
@@ -242,6 +243,7 @@ class SyncSafetyTest {
         """).toString());
         source.run("{drop: 'orders'}", "{drop: 'lines'}", "{insert: 'lines', documents: [{order: 1}]}");
         try (SyncProcess sync = source.start("", target)) {
+            sync.awaitOutput("shop.orders was dropped or renamed");
             sync.awaitOutput("shop.lines is not colocated");
             source.run("{create: 'orders'}");
             source.start("cutover", target).exitsWith(0);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,8 +54,10 @@ final class CheckCommand extends PairCommand {
             throw new SyncException("--trial-port must be between 0 and " + MAX_TRIAL_PORT + ".");
         }
         Findings findings = new Findings(sides.output());
-        Map<String, Definition> wanted = new Preflight(sides, findings)
-                .run(sides.job(scope).map(Job::scope).orElse(scope), allowWritable);
+        Optional<Job> job = sides.job(scope);
+        job.flatMap(Job::endReason).ifPresent(findings::error);
+        Map<String, Definition> wanted =
+                new Preflight(sides, findings).run(job.map(Job::scope).orElse(scope), allowWritable);
         if (sides.target().isOstraka()) {
             try (Trial trial = new Trial(trialPort, findings)) {
                 wanted.values().forEach(trial::create);

@@ -44,12 +44,9 @@ public record SyncRun(Sides sides) {
 
     /** Copies and follows until it is stopped or a cutover is decided. It stands by while a cutover runs. */
     public void follow() {
-        if (job().phase().isDecided()) {
-            throw new SyncException(
-                    job().phase() == Phase.DONE
-                            ? "This sync has been cut over. To start another, run 'ostraka sync abort'."
-                            : "A cutover is decided but unfinished. Repeat 'ostraka sync cutover'.");
-        }
+        job().endReason().ifPresent(reason -> {
+            throw new SyncException(reason);
+        });
         try {
             while (!job().phase().isDecided()) {
                 boolean standby = job().isCuttingOver();

@@ -87,4 +87,15 @@ public record Job(BsonDocument stored) {
     long heartbeat() {
         return Bsons.number(stored, "heartbeat");
     }
+
+    /** Explains why the sync cannot continue, if a cutover has been decided. */
+    public Optional<String> endReason() {
+        if (!phase().isDecided()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                phase() == Phase.DONE
+                        ? "This sync has been cut over. To start another, run 'ostraka sync abort'."
+                        : "A cutover is decided but unfinished. Repeat 'ostraka sync cutover'.");
+    }
 }

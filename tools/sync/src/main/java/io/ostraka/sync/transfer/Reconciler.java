@@ -89,6 +89,11 @@ final class Reconciler {
                 schema.drop(namespace);
                 guard.run();
                 sides.store().forget(namespace);
+                if (scope.plan().containsKey(namespace)) {
+                    sides.output()
+                            .warn(namespace
+                                    + " was dropped or renamed on the source. Its plan applies only to that name.");
+                }
                 states.remove(namespace);
                 definitions.remove(namespace);
                 unfinished.remove(namespace);
