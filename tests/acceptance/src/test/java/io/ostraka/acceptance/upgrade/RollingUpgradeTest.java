@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces each process of a format 1 cluster while a client writes. The default suite uses shards of one member. */
+/** Replaces each process of a format 1 cluster while a client writes. */
+@Tag("long")
 class RollingUpgradeTest {
     private static final String RELEASE = "88e548c";
 
@@ -111,7 +112,6 @@ class RollingUpgradeTest {
     }
 
     @Test
-    @Tag("long")
     void aSecondaryOfAnOldPrimaryRedirectsAStaleRouter() throws Exception {
         release = Release.compile(RELEASE, root.resolve("release"));
         IntStream.of(0, 1, 3, 4).forEach(node -> start(node, node == 1));
