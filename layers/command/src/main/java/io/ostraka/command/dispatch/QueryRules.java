@@ -3,6 +3,7 @@ package io.ostraka.command.dispatch;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import org.bson.BsonTimestamp;
 
 /** Applies cluster-wide settings to client requests. Must be thread-safe and fast. */
 public interface QueryRules {
@@ -25,6 +26,12 @@ public interface QueryRules {
     /** Throws UserWritesBlocked if user writes are blocked. */
     void checkWrite(String database);
 
-    /** Waits until {@link #checkWrite} cannot miss a write block that has been confirmed. */
+    /**
+     * Waits until {@link #checkWrite} cannot miss a write block that has been confirmed. A router that is not blocked marks
+     * the operation as admitted.
+     */
     default void awaitWriteBlockState(Operation operation) {}
+
+    /** Throws UserWritesBlocked if writes were blocked after a router admitted one. */
+    default void checkAdmitted(BsonTimestamp admittedAt) {}
 }

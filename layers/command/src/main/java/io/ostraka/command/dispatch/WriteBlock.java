@@ -1,17 +1,20 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.wire.message.ClusterProtocol;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** Applies {@code setUserWriteBlockMode} to client requests. */
@@ -26,6 +29,10 @@ public final class WriteBlock {
     private static final Set<String> DOCUMENT_WRITES =
             Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
     private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
+
+    /** The {@code _id} of a shard's copy of the setting in {@code config.settings}. */
+    public static final BsonString SHARD_COPY_ID = new BsonString("writeBlock");
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final int MAX_POLLS = 1_000;
 
@@ -34,6 +41,14 @@ public final class WriteBlock {
     /** Throws UserWritesBlocked. The operation must be registered, so that a write is either rejected or listed. */
     static void check(QueryRules rules, Command<?> command, Operation operation) {
         if (operation.client().ofCluster()) {
+            if (command.needs().kind() == CommandRequirements.Kind.WRITE
+                    || (command.name().equals("aggregate") && endsByWriting(operation.request()))) {
+                RawCursor envelope = operation.request().find("$ostraka");
+                if (envelope != null
+                        && envelope.document().get(ClusterProtocol.ADMITTED_AT) instanceof BsonTimestamp time) {
+                    rules.checkAdmitted(time);
+                }
+            }
             return;
         }
         if (CROSS_DATABASE.contains(command.name())) {

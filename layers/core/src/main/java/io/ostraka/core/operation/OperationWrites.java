@@ -11,6 +11,7 @@ public final class OperationWrites {
     private final AtomicLong time = new AtomicLong();
     private final Effects effects = new Effects();
     private volatile boolean proposed;
+    private volatile Optional<BsonTimestamp> admittedAt = Optional.empty();
     private volatile boolean dependsOnOtherShards;
 
     /** The audited changes that the operation has submitted, on this process or through another. */
@@ -49,5 +50,15 @@ public final class OperationWrites {
     public Optional<BsonTimestamp> time() {
         long last = time.get();
         return last == 0 ? Optional.empty() : Optional.of(new BsonTimestamp(last));
+    }
+
+    /** Records the cluster time at which a router last knew that user writes were not blocked. */
+    public void markAdmitted(BsonTimestamp unblockedAt) {
+        admittedAt = Optional.of(unblockedAt);
+    }
+
+    /** The fencing token that shards compare with their write block. Empty if no block applies to the operation. */
+    public Optional<BsonTimestamp> admittedAt() {
+        return admittedAt;
     }
 }

@@ -4,7 +4,9 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -13,7 +15,9 @@ import io.ostraka.node.view.View;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * What an administrator has set for the requests of a set, or on config servers of a cluster, kept in {@code config.settings}. A change made on this
@@ -46,13 +50,17 @@ public final class StoredRules implements QueryRules {
     }
 
     private synchronized ClusterRules read() {
+        ClusterRules stored =
+                setting(new BsonString(ClusterRules.ID)).map(ClusterRules::of).orElse(ClusterRules.NONE);
+        known = new Known(stored, now());
+        return stored;
+    }
+
+    private Optional<BsonDocument> setting(BsonString id) {
         try (View view = member.view()) {
-            ClusterRules stored = view.find(SETTINGS)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(new BsonString(ClusterRules.ID))))
-                    .map(found -> ClusterRules.of(found.document().toBson()))
-                    .orElse(ClusterRules.NONE);
-            known = new Known(stored, now());
-            return stored;
+            return view.find(SETTINGS)
+                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
+                    .map(found -> found.document().toBson());
         }
     }
 
@@ -88,5 +96,19 @@ public final class StoredRules implements QueryRules {
     @Override
     public void checkWrite(String database) {
         all().checkWrite(database);
+    }
+
+    /** Compares times, so that a shard that missed the end of a block accepts the writes admitted since. */
+    @Override
+    public void checkAdmitted(BsonTimestamp admittedAt) {
+        boolean blocked = member.settings().guard().isOfShard()
+                ? setting(WriteBlock.SHARD_COPY_ID)
+                        .filter(copy ->
+                                copy.get("fence") instanceof BsonTimestamp fence && fence.compareTo(admittedAt) >= 0)
+                        .isPresent()
+                : all().parameters().writesBlocked();
+        if (blocked) {
+            throw ErrorCode.USER_WRITES_BLOCKED.because("User writes blocked by setUserWriteBlockMode");
+        }
     }
 }

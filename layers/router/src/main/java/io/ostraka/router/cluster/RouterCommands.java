@@ -124,15 +124,9 @@ final class RouterCommands {
     }
 
     private BsonDocument blockWrites(Fields fields, Operation operation) {
-        boolean block = fields.requiredValue("global").equals(BsonBoolean.TRUE);
+
         BsonDocument reply = changeSettings(fields, operation);
-        settings.copyWriteBlockToShards(operation);
-        if (block) {
-            settings.awaitOthers(operation);
-        } else {
-            // Who is told that all may write again may ask another router next.
-            settings.tellOthers(operation);
-        }
+        settings.publishWriteBlock(operation);
         return reply;
     }
 

@@ -107,9 +107,23 @@ public final class RulesOfCluster implements QueryRules {
         return rules;
     }
 
-    /** Copies the write block, as last read, to the shards. */
-    public void copyWriteBlockToShards(Operation operation) {
-        new WriteBlockOnShards(services).write(known.get().block(), operation);
+    /**
+     * Makes the write block, as last read, take effect everywhere. Routers first finish the writes that they have admitted, so
+     * that the fence interrupts only slow or delayed ones.
+     */
+    public void publishWriteBlock(Operation operation) {
+        WriteBlockOnShards shards = new WriteBlockOnShards(services);
+        WriteBlockOnShards.State state = known.get().block();
+        shards.write(state, operation);
+        if (!state.blocked()) {
+            tellOthers(operation);
+            return;
+        }
+        boolean confirmed = awaitOthers(operation);
+        if (!shards.fence(state, operation) && !confirmed) {
+            throw ErrorCode.OPERATION_FAILED.because(
+                    "Writes are blocked, but a router and a shard did not confirm it, so a delayed write can still apply. Repeat setUserWriteBlockMode.");
+        }
     }
 
     private void know(Known answer) {
@@ -117,21 +131,20 @@ public final class RulesOfCluster implements QueryRules {
                 known.accumulateAndGet(answer, (last, now) -> last == null || last.number <= now.number ? now : last);
     }
 
-    /**
-     * Returns when every router that reaches the config servers has heard of a change made before: at once where all of them say so,
-     * and otherwise when each must have asked by itself.
-     */
-    public void awaitOthers(Operation operation) {
+    /** Waits until every router has read the rules or its copy has expired. Returns whether all confirmed. */
+    private boolean awaitOthers(Operation operation) {
         long changed = services.clock().nanos();
-        if (!others.haveAllAsked(operation)) {
-            long passed = services.clock().nanos() - changed;
-            operation.sleep(Duration.ofNanos(FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L - passed));
+        if (others.haveAllAsked(operation)) {
+            return true;
         }
+        long passed = services.clock().nanos() - changed;
+        operation.sleep(Duration.ofNanos(FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L - passed));
+        return false;
     }
 
-    /** Has the other routers hear of a change made before; those that do not answer ask by themselves, soon. */
+    /** Notifies the other routers of a change. Unreachable ones read it when their copy expires. */
     public void tellOthers(Operation operation) {
-        boolean unused = others.haveAllAsked(operation);
+        var _ = others.haveAllAsked(operation);
     }
 
     private void refresh() {
@@ -177,9 +190,16 @@ public final class RulesOfCluster implements QueryRules {
     /** Rules older than the wait of {@link #awaitOthers} can lack a confirmed write block, so a write reads them again. */
     @Override
     public void awaitWriteBlockState(Operation operation) {
-        if (isCurrent()) {
-            return;
+        if (!isCurrent()) {
+            awaitCurrent(operation);
         }
+        Known last = known.get();
+        if (!last.rules.parameters().writesBlocked()) {
+            operation.writes().markAdmitted(last.time);
+        }
+    }
+
+    private void awaitCurrent(Operation operation) {
         Deadline deadline = Deadline.in(services.clock(), WRITE_TIMEOUT_MILLIS);
         for (refresh(); !isCurrent(); refresh()) {
             if (deadline.hasPassed()) {

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -20,17 +21,24 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a copy of the write block on each shard, for routers that cannot reach the config servers. Thread-safe. */
+/**
+ * Keeps a copy of the write block on each shard. Routers that cannot reach the config servers read it, and its fence makes
+ * the shard reject delayed writes. Thread-safe.
+ */
 @NullMarked
 record WriteBlockOnShards(ClusterServices services) {
     private static final Logger LOG = LoggerFactory.getLogger(WriteBlockOnShards.class);
-    private static final BsonString ID = new BsonString("writeBlock");
+    private static final BsonString ID = WriteBlock.SHARD_COPY_ID;
     private static final long WRITE_TIMEOUT_MILLIS = 10_000;
     private static final long READ_TIMEOUT_MILLIS = 1_000;
 
     /** The setting as the config servers reported it at a cluster time. */
     record State(boolean blocked, BsonTimestamp time) {
         static final State UNKNOWN = new State(false, new BsonTimestamp(0));
+
+        BsonDocument toBson() {
+            return new BsonDocument("blocked", BsonBoolean.valueOf(blocked)).append("time", time);
+        }
 
         State latest(State other) {
             int order = other.time.compareTo(time);
@@ -40,15 +48,40 @@ record WriteBlockOnShards(ClusterServices services) {
 
     /** Stores the state on the reachable shards, except where a later one is stored. */
     void write(State state, Operation operation) {
-        BsonDocument update = new BsonDocument(
-                        "q", new BsonDocument("_id", ID).append("time", new BsonDocument("$lt", state.time)))
-                .append("u", new BsonDocument("blocked", BsonBoolean.valueOf(state.blocked)).append("time", state.time))
+        BsonDocument fields = state.toBson();
+        var _ = update(
+                new BsonDocument("time", new BsonDocument("$lt", state.time)),
+                state.blocked ? new BsonDocument("$set", fields) : fields,
+                operation);
+    }
+
+    /** Makes the shards reject the writes admitted before a block, unless it has ended. Returns whether all replied. */
+    boolean fence(State block, Operation operation) {
+        return update(
+                new BsonDocument(
+                        "$or",
+                        new BsonArray(List.of(
+                                new BsonDocument("blocked", BsonBoolean.TRUE),
+                                new BsonDocument("time", new BsonDocument("$lt", block.time))))),
+                new BsonDocument("$max", block.toBson().append("fence", block.time)),
+                operation);
+    }
+
+    private boolean update(BsonDocument filter, BsonDocument change, Operation operation) {
+        BsonDocument update = new BsonDocument("q", filter.append("_id", ID))
+                .append("u", change)
                 .append("upsert", BsonBoolean.TRUE);
         RawDocument command = new RawBuilder()
                 .put("update", "settings")
                 .put("updates", new BsonArray(List.of(update)))
                 .build();
-        var _ = replies(services.shards().all(operation), command, WRITE_TIMEOUT_MILLIS);
+        List<ShardId> shards = services.shards().all(operation).stream()
+                .filter(shard -> !shard.equals(ShardId.CONFIG))
+                .toList();
+        return replies(shards, command, WRITE_TIMEOUT_MILLIS).stream()
+                        .filter(reply -> reply.find("writeErrors") == null && reply.find("writeConcernError") == null)
+                        .count()
+                == shards.size();
     }
 
     /** Returns the latest state on the known shards, or empty if none replies. */

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 
@@ -212,7 +213,10 @@ public final class ClusterClient implements AutoCloseable {
             String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
         Optional<QueryTime> queryTime = operation.queryTime().filter(_ -> QueryTime.isNamedIn(command, sequences));
         return dressed(
-                database, command, operation.deadline(), operation.client().user(), queryTime);
+                database, command, operation.deadline(), operation.client().user(), envelope -> {
+                    queryTime.ifPresent(fixed -> fixed.putInto(envelope));
+                    operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
+                });
     }
 
     /**
@@ -267,7 +271,7 @@ public final class ClusterClient implements AutoCloseable {
         Deadline never = Deadline.never(parts.clock());
         return new OrderedConnection(
                 PeerConnection.connect(address, parts, readers, never, true),
-                command -> dressed("admin", command, never, User.CLUSTER, Optional.empty()));
+                command -> dressed("admin", command, never, User.CLUSTER, _ -> {}));
     }
 
     /** Closes the cursor of a reply that will not be used. */
@@ -301,13 +305,13 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Adds what every request between our processes carries. */
     private RawDocument dressed(
-            String database, RawDocument command, Deadline deadline, User user, Optional<QueryTime> queryTime) {
+            String database, RawDocument command, Deadline deadline, User user, Consumer<RawBuilder> envelope) {
         RawBuilder all = new RawBuilder(command.size() + 160)
                 .elements(command)
                 .put("$db", database)
                 .openDocument("$ostraka")
                 .put("v", ClusterProtocol.VERSION);
-        queryTime.ifPresent(fixed -> fixed.putInto(all));
+        envelope.accept(all);
         if (!replicaSet.isEmpty()) {
             all.put(ClusterProtocol.REPLICA_SET, replicaSet);
         }

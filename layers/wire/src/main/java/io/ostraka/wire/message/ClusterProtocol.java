@@ -44,6 +44,9 @@ public final class ClusterProtocol {
     /** The field in {@code $ostraka} that names the replica set for which a request is meant. Earlier releases ignore it. */
     public static final String REPLICA_SET = "set";
 
+    /** The envelope field with which a shard rejects a write that a router admitted before a write block. */
+    public static final String ADMITTED_AT = "admitted";
+
     /** Precedes a name from {@code --configdb}, which config servers accept whatever their own name is. */
     public static final String CONFIG_SET_PREFIX = "/";
 

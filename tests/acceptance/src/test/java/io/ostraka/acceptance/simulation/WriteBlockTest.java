@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
@@ -42,6 +43,8 @@ class WriteBlockTest {
                 try (World world =
                         new World(scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE, 2)) {
                     check(world, network, seed);
+                    checkDelayedWrites(world, network, seed);
+                    checkShardThatMissesUnblocking(world, network, seed);
                     checkUnnotifiedRouter(world, network, seed);
                     checkRouterWithoutConfigServers(world, network, seed);
                 }
@@ -70,6 +73,61 @@ class WriteBlockTest {
         }
     }
 
+    /** Holds a router's request to a shard or config server until the block is confirmed. */
+    private static void checkDelayedWrites(World world, LossyNetwork network, long seed) {
+        Map.of(
+                        "{insert: 'things', documents: [{late: 1}], $db: 'd'}", "late",
+                        "{update: 'things', updates: [{q: {}, u: {$set: {late: 1}}, multi: true}], $db: 'd'}", "late",
+                        "{bulkWrite: 1, ops: [{insert: 0, document: {late: 1}}], nsInfo: [{ns: 'd.things'}], $db: 'admin'}",
+                                "late",
+                        "{aggregate: 'things', pipeline: [{$set: {late: 1}}, {$merge: 'things'}], cursor: {}, $db: 'd'}",
+                                "late",
+                        "{drop: 'things', $db: 'd'}", "things")
+                .entrySet()
+                .stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(write -> {
+                    AtomicBoolean delayed = new AtomicBoolean();
+                    network.observe(request -> {
+                        String text = new String(request, StandardCharsets.ISO_8859_1);
+                        if (text.contains("$ostraka") && text.contains(write.getValue()) && !delayed.getAndSet(true)) {
+                            setBlocked(world, network, true);
+                        }
+                    });
+                    assertThat(ask(network, world.routers().getLast(), BsonDocument.parse(write.getKey()))
+                                    .toJson())
+                            .as("seed %d, %s", seed, write.getKey())
+                            .contains("User writes blocked");
+                    setBlocked(world, network, false);
+                });
+        assertThat(ask(
+                                network,
+                                world.routers().getLast(),
+                                BsonDocument.parse("{find: 'things', projection: {_id: 0}, $db: 'd'}"))
+                        .getDocument("cursor")
+                        .getArray("firstBatch"))
+                .containsOnly(new BsonDocument());
+    }
+
+    private static void checkShardThatMissesUnblocking(World world, LossyNetwork network, long seed) {
+        setBlocked(world, network, true);
+        loseRequests(network, "writeBlock");
+        setBlocked(world, network, false);
+        for (String router : world.routers()) {
+            assertThat(ask(network, router, BsonDocument.parse("{insert: 'things', documents: [{}], $db: 'd'}")))
+                    .as("seed %d", seed)
+                    .containsEntry("n", new BsonInt32(1));
+        }
+    }
+
+    private static void setBlocked(World world, LossyNetwork network, boolean blocked) {
+        assertThat(ask(
+                        network,
+                        world.routers().getFirst(),
+                        BsonDocument.parse("{setUserWriteBlockMode: 1, global: " + blocked + ", $db: 'admin'}")))
+                .containsEntry("ok", new BsonDouble(1));
+    }
+
     private static void checkUnnotifiedRouter(World world, LossyNetwork network, long seed) {
         loseRequests(network, "getClusterParameter");
         BsonDocument block = BsonDocument.parse("{setUserWriteBlockMode: 1, global: true, $db: 'admin'}");
@@ -86,11 +144,7 @@ class WriteBlockTest {
         BsonDocument insert = BsonDocument.parse("{insert: 'things', documents: [{}], $db: 'd'}");
         for (boolean blocked : List.of(false, true, false)) {
             loseRequests(network, "getClusterParameter");
-            assertThat(ask(
-                            network,
-                            world.routers().getFirst(),
-                            BsonDocument.parse("{setUserWriteBlockMode: 1, global: " + blocked + ", $db: 'admin'}")))
-                    .containsEntry("ok", new BsonDouble(1));
+            setBlocked(world, network, blocked);
             loseRequests(network, "ClusterRules");
             world.clock().pause(2 * ASKS_BY_ITSELF_NANOS);
             assertThat(ask(network, world.routers().getLast(), insert))
