@@ -35,8 +35,8 @@ given things
   { _id: 1, a: 1 }
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "a_1", unique: true }] }
 then { ok: 1 }
-when admin { applyOps: [{ op: "i", ns: "spec_command_applyops.things", o: { _id: 2, a: 1 } }] }
-fails DuplicateKey
+when admin { applyOps: [{ op: "i", ns: "spec_command_applyops.things", o: { _id: 3, a: 3 } }, { op: "i", ns: "spec_command_applyops.things", o: { _id: 2, a: 1 } }, { op: "d", ns: "spec_command_applyops.things", o: { _id: 1 } }] }
+then { code: 11000, codeName: "DuplicateKey", applied: 2, results: [true, false] }
 differs Administrative commands that MongoDB rejects
 when { reIndex: "things" }
 then { nIndexesWas: 2, nIndexes: 2, indexes: [{ v: 2, key: { _id: 1 }, name: "_id_" }, { v: 2, key: { a: 1 }, name: "a_1", unique: true }] }

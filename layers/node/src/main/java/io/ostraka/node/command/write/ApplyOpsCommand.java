@@ -54,11 +54,22 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
 
     @Override
     public RawDocument run(List<RawDocument> entries, Operation operation) {
-        RawBuilder reply = new RawBuilder().put("applied", entries.size()).openArray("results");
         for (int i = 0; i < entries.size(); i++) {
-            operation.checkAlive();
-            apply(new Fields("applyOps", "admin", entries.get(i), Map.of()), operation);
-            reply.put(Integer.toString(i), true);
+            try {
+                operation.checkAlive();
+                apply(new Fields("applyOps", "admin", entries.get(i), Map.of()), operation);
+            } catch (CommandException e) {
+                throw e.with(results(i + 1, i).toBson());
+            }
+        }
+        return results(entries.size(), entries.size());
+    }
+
+    /** As in MongoDB, {@code applied} includes the entry that failed. */
+    private static RawDocument results(int attempted, int succeeded) {
+        RawBuilder reply = new RawBuilder().put("applied", attempted).openArray("results");
+        for (int i = 0; i < attempted; i++) {
+            reply.put(Integer.toString(i), i < succeeded);
         }
         return reply.close().build();
     }
