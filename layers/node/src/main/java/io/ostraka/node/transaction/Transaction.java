@@ -44,6 +44,9 @@ public final class Transaction {
     /** The objects behind one change, which outweigh the bytes of a small document or key. */
     private static final long CHANGE_HEAP_BYTES = 160;
 
+    /** Those objects count up to this total, so that a transaction of the maximum size fits beside cursors and small transactions. */
+    private static final long MAX_COUNTED_BYTES = MemoryBudget.HEAP.limit(MemoryBudget.Use.RETAINED) * 2 / 3;
+
     enum State {
         IN_PROGRESS,
         /** Only its coordinator can end it. */
@@ -302,7 +305,8 @@ public final class Transaction {
 
     /** Changes are held twice: for the commit, and in the overlay. */
     private synchronized void reserve(long bytes) {
-        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(2 * bytes + CHANGE_HEAP_BYTES * overlaid)) {
+        long counted = Math.clamp(MAX_COUNTED_BYTES, 2 * bytes, 2 * bytes + CHANGE_HEAP_BYTES * overlaid);
+        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(counted)) {
             throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
         }
     }

@@ -90,6 +90,30 @@ class OverloadTest {
 
     @Test
     @Tag("long")
+    void aTransactionOfManySmallKeysRunsBesideCursors() throws Exception {
+        try (Mongod mongod = new Mongod(root, "--replSet", "rs").start()) {
+            initiate(mongod.client(), mongod.address());
+            var data = data(mongod.client());
+            data.createIndex(new Document("a", 1));
+            data.insertMany(List.of(new Document(), new Document(), new Document()));
+            List<Integer> keys = IntStream.range(0, 1_000).boxed().toList();
+            try (var _ = data.find().batchSize(2).cursor();
+                    var session = mongod.client().startSession()) {
+                session.startTransaction();
+                data.insertMany(
+                        session,
+                        IntStream.range(0, 700)
+                                .mapToObj(_ -> new Document("a", keys))
+                                .toList());
+                assertThat(data.find().batchSize(2)).hasSize(3);
+                session.commitTransaction();
+            }
+            assertThat(data.countDocuments()).isEqualTo(703);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aRouterAndAReplicaSet() throws Exception {
         try (Mongod config = new Mongod(root.resolve("config"), "--configsvr", "--replSet", "config").start();
                 Mongod primary = new Mongod(root.resolve("a"), "--shardsvr", "--replSet", "rs").start();
