@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -148,6 +149,33 @@ class ClusterIdentityTest {
 
         addShard(empty, ", force: true");
         assertThat(data(client).countDocuments()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void globalIndexEntriesLostWithAShardHideNoDocumentsOfOtherShards() throws IOException {
+        start(1, 1);
+        var _ = addShard("a");
+        var _ = addShard("b");
+        Admin admin = new Admin(client);
+        admin.run("{enableSharding: 'g', primaryShard: 'a'}");
+        admin.run("{shardCollection: 'g.c', key: {_id: 1}}");
+        admin.run("{moveRange: 'g.c', min: {_id: 15}, toShard: 'b'}");
+        var collection = client.getDatabase("g").getCollection("c");
+        collection.insertMany(IntStream.range(0, 30)
+                .mapToObj(i -> new Document("_id", i).append("v", i))
+                .toList());
+        client.getDatabase("g")
+                .runCommand(Document.parse("{createIndexes: 'c', indexes: [{key: {v: 1}, name: 'v', global: true}]}"));
+        shard.getFirst().close();
+        Directories.delete(shard.getFirst().directory());
+        Node empty = members.restart(shard.getFirst());
+        ReplicaSets.initiate(empty.client(), empty.address());
+        addShard(empty, ", force: true");
+
+        for (int i = 0; i < 30; i++) {
+            assertThat(collection.countDocuments(new Document("v", i))).isOne();
+        }
     }
 
     @Test

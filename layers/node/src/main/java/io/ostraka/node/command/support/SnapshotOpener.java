@@ -16,6 +16,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.node.apply.PastState;
@@ -91,10 +92,25 @@ public final class SnapshotOpener {
     /** Opens a snapshot for a command that reads the documents of a scope. */
     public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
         Opened opened = openPermitted(operation, namespace, scope);
+        if (opened.collection().isEmpty() && GlobalIndex.holdsEntries(namespace) && isRoutedAsTracked(operation)) {
+            // An empty reply would hide documents on other shards. After an error, the router broadcasts its query.
+            opened.close();
+            throw NAMESPACE_NOT_FOUND.because(
+                    "This shard has lost its global index entries in %s. Drop the index and create it again.",
+                    namespace);
+        }
         if (operation.isAnalysis()) {
             opened.view().excludeFromSampling();
         }
         return opened;
+    }
+
+    private static boolean isRoutedAsTracked(Operation operation) {
+        return operation
+                .options()
+                .shardVersion()
+                .filter(version -> !PlacementVersion.of(version).generation().isUntracked())
+                .isPresent();
     }
 
     private Opened openPermitted(Operation operation, Namespace namespace, ReadScope scope) {
@@ -105,12 +121,7 @@ public final class SnapshotOpener {
                     "Cannot read from the %s collection with readConcern level snapshot", namespace);
         }
         Optional<Opened> past = SnapshotTime.of(operation)
-                .filter(_ -> operation
-                        .options()
-                        .shardVersion()
-                        .filter(version ->
-                                !PlacementVersion.of(version).generation().isUntracked())
-                        .isPresent())
+                .filter(_ -> isRoutedAsTracked(operation))
                 .flatMap(time -> openAsRouted(operation, namespace, scope, time));
         if (past.isPresent()) {
             return past.get();
