@@ -58,14 +58,19 @@ public record StoredGlobalIndex(BsonDocument document) {
         return new StoredGlobalIndex(document).withSpec(spec);
     }
 
-    /** Returns global indexes for those unique indexes that single shards cannot enforce under a key. Unless its writes have been {@code drained}, the collection must be on one shard, and the build first waits for them. */
+    /**
+     * Returns global indexes for those unique indexes that single shards cannot enforce under a key.
+     *
+     * @param maintainAtOnce required if the collection starts on several shards. No write may be running, and later ones wait
+     *     until the collections of entries exist. On one shard, the local indexes suffice until then.
+     */
     public static List<StoredGlobalIndex> convert(
             Namespace collection,
             ObjectId id,
             BsonArray indexes,
             ShardKey key,
             Optional<String> zone,
-            boolean drained) {
+            boolean maintainAtOnce) {
         List<StoredGlobalIndex> converted = new ArrayList<>();
         for (BsonValue spec : indexes) {
             IndexDefinition index = IndexDefinition.parse(RawDocument.of(spec.asDocument()));
@@ -75,7 +80,7 @@ public record StoredGlobalIndex(BsonDocument document) {
                 checkKind(index);
                 StoredGlobalIndex global = create(
                         collection, id.toHexString() + converted.size(), spec.asDocument(), State.PREPARING, zone);
-                converted.add(drained ? global.in(State.BUILDING) : global.with(ANNOUNCED, BsonBoolean.TRUE));
+                converted.add(maintainAtOnce ? global.in(State.BUILDING) : global.with(ANNOUNCED, BsonBoolean.TRUE));
             }
         }
         return converted;

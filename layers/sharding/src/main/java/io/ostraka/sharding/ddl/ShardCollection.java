@@ -367,7 +367,7 @@ public final class ShardCollection implements Coordinator {
                         prepared.getArray("indexes"),
                         request.key,
                         option.zone(),
-                        /* drained= */ true))
+                        /* maintainAtOnce= */ !participants().isEmpty()))
                 .orElse(List.of());
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -11,8 +12,10 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.command.transaction.GlobalIndexRequests.BarrierRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.bson.conversions.Bson;
@@ -23,11 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Starts a global index build during a multi-document write. */
+/** Starts a global index build during a multi-document write, or beside a full shard. */
 @NullMarked
 @Tag("long")
 class GlobalIndexBuildTest {
     private static final int PER_SHARD = 3_000;
+    private static final String FULL_DISK = "{setParameter: 1, diskReserveMegabytes: 1000000000}";
     private static final Bson SLOW_MATCH = Document.parse("{$expr: {$sum: {$range: ['$v', 30000]}}}");
 
     enum Overlap {
@@ -62,6 +66,58 @@ class GlobalIndexBuildTest {
                 assertThat(written.join()).isEqualTo(PER_SHARD);
                 assertThat(collection.countDocuments(Filters.eq("v", 1))).isEqualTo(PER_SHARD);
                 assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
+            }
+        }
+    }
+
+    @Test
+    void aFullShardDelaysAConversionWithoutBlockingWritesAndFailsABuild(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient other =
+                            ClusterByHand.direct(cluster.members("b").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase database = client.getDatabase("d").withTimeout(60, TimeUnit.SECONDS);
+                MongoCollection<Document> collection = database.getCollection("c");
+                collection.createIndex(new Document("u", 1), new IndexOptions().unique(true));
+                collection.insertMany(IntStream.range(0, 50)
+                        .mapToObj(i -> new Document("u", i).append("v", i))
+                        .toList());
+                new Admin(other).run(FULL_DISK);
+                CompletableFuture<Document> sharded = CompletableFuture.supplyAsync(
+                        () -> admin.run("{shardCollection: 'd.c', key: {_id: 1}, globalUniqueIndexes: true}"),
+                        Thread::startVirtualThread);
+                Awaiting.await(() -> admin.config("collections").countDocuments(Filters.eq("d.c")) > 0);
+                collection.insertOne(new Document("u", 50));
+                assertThat(collection.deleteMany(Filters.lt("u", 2)).getDeletedCount())
+                        .isEqualTo(2);
+                assertThatThrownBy(() -> collection.insertOne(new Document("u", 2)))
+                        .hasMessageContaining("E11000");
+                new Admin(other).run("{setParameter: 1, diskReserveMegabytes: 256}");
+                sharded.join();
+                assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
+
+                // The fail point holds the next build between the creation of its entries and its scan.
+                try (MongoClient owner =
+                        ClusterByHand.direct(cluster.members("a").getFirst())) {
+                    new Admin(owner).run("""
+                            {configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['@'],
+                             failInternalCommands: true, errorCode: 24}}""".replace("@", BarrierRequest.NAME));
+                    CompletableFuture<Document> built = CompletableFuture.supplyAsync(
+                            () -> database.runCommand(Document.parse(
+                                    "{createIndexes: 'c', indexes: [{key: {v: 1}, name: 'v_1', global: true}]}")),
+                            Thread::startVirtualThread);
+                    Awaiting.await(() ->
+                            admin.config("collections").countDocuments(Filters.eq("globalIndexes.announced", true))
+                                    > 0);
+                    new Admin(other).run(FULL_DISK);
+                    new Admin(owner).run("{configureFailPoint: 'failCommand', mode: 'off'}");
+                    assertThatThrownBy(built::join).hasMessageContaining("OutOfDiskSpace");
+                    assertThat(collection.listIndexes()).hasSize(2);
+                }
             }
         }
     }

@@ -180,7 +180,9 @@ public final class GlobalIndexService implements AutoCloseable {
                                 && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED;
                     case BUILDING ->
                         error.code() == ErrorCode.DUPLICATE_KEY
-                                || (error.code() == ErrorCode.TRANSACTION_TOO_LARGE && !converted);
+                                || (!converted
+                                        && (error.code() == ErrorCode.TRANSACTION_TOO_LARGE
+                                                || error.code() == ErrorCode.OUT_OF_DISK_SPACE));
                     case READY, DROPPING, REMOVING -> false;
                 };
     }

@@ -358,7 +358,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)),
                         key,
                         option.zone(),
-                        /* drained= */ false))
+                        /* maintainAtOnce= */ false))
                 .orElse(List.of());
         services.driver().settleMoves(request.namespace);
         boolean done = services.changes()
