@@ -334,7 +334,7 @@ public final class ReplicaSet {
 
     /** Whether it was removed and has no part in the set's log any more; adding it again gives it one. */
     public boolean hasEnded() {
-        return raft().map(RaftGroup::hasEnded).orElse(false);
+        return raft().map(raft -> raft.hasEnded() || raft.isLeaving()).orElse(false);
     }
 
     /** How often this member was taken out of service and not back. */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suspends the election timer of a member that has lost its vote. Ratis leaves it a follower until it restarts, and would
- * close it as a removed member at its next election timeout. Thread-safe.
+ * Suspends the election timer of a member that is losing or has lost its vote. Ratis would close it at its next election
+ * timeout, even if it remains a member or an interrupted removal still needs its vote. Thread-safe.
  */
 @NullMarked
 final class DemotionGuard {
@@ -42,6 +42,7 @@ final class DemotionGuard {
     }
 
     private static boolean isDemoted(RaftServer.Division division) {
-        return division.getInfo().isFollower() && isNonVoter(division, division.getId());
+        return division.getInfo().isFollower()
+                && (isNonVoter(division, division.getId()) || JointConfiguration.isLosingVote(division));
     }
 }

@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -68,6 +69,9 @@ final class MemberRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        var group =
+                RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+        JointConfiguration.leaveAsCandidate(server.getDivision(group), request.getPreVote());
         // Under Ratis's own pause, a member whose timeout expires stays a candidate that never requests votes again.
         checkElectable();
         if (!request.getPreVote()) {

@@ -12,8 +12,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Votes on a member that has missed the reconfiguration that made it or the candidate a voter. In Raft only the candidate's
- * configuration counts. Ratis also consults the voter's, which can leave a running majority without a leader.
+ * Votes on a member that has missed the reconfiguration that made it or the candidate a voter, or that is losing its vote.
+ * In Raft only the candidate's configuration counts. Ratis also consults the voter's, which can leave a running majority
+ * without a leader.
  */
 @NullMarked
 final class OutdatedVoter {
@@ -26,14 +27,17 @@ final class OutdatedVoter {
         synchronized (division) { // Ratis's own lock
             DivisionInfo info = division.getInfo();
             boolean bothVote = !info.isListener()
-                    && division.getRaftConf().getCurrentPeers().stream()
-                            .anyMatch(peer -> peer.getId().equals(candidate));
-            if (bothVote || info.isLeader() || info.getLifeCycleState() != LifeCycle.State.RUNNING) {
+                    && info.getLifeCycleState() == LifeCycle.State.RUNNING
+                    && JointConfiguration.isVoter(division, division.getId())
+                    && JointConfiguration.isVoter(division, candidate);
+            if (bothVote
+                    || info.isLeader()
+                    || !LifeCycle.States.STARTING_OR_RUNNING.contains(info.getLifeCycleState())) {
                 return Optional.empty();
             }
-            // Unless the candidate's log is ahead, it is the candidate that has missed a reconfiguration.
+            // If the candidate's log is behind, it is the candidate that has missed a reconfiguration.
             TermIndex last = RatisInternals.lastEntry(division);
-            if (last == null || last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) >= 0) {
+            if (last == null || last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0) {
                 return Optional.empty();
             }
             if (!request.getPreVote() && !RatisInternals.grantVote(division, request.getCandidateTerm(), candidate)) {

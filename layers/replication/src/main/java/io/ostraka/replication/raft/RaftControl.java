@@ -104,7 +104,7 @@ public final class RaftControl {
     }
 
     @Allowed("reads a private field of Ratis")
-    private static @Nullable Object read(@Nullable Object owner, String name) throws ReflectiveOperationException {
+    static @Nullable Object read(@Nullable Object owner, String name) throws ReflectiveOperationException {
         if (owner == null) {
             return null;
         }

@@ -564,7 +564,7 @@ public final class RaftGroup implements ReplicaGroup {
     }
 
     /**
-     * Whether this member has the configuration that made it one. Until then it gives no votes after a restart, though the
+     * Whether this member has the configuration that made it one. Until then it may be unable to stand for election, though the
      * others count it: the change is decided when a majority without it has it.
      */
     public boolean isSettled() {
@@ -576,10 +576,15 @@ public final class RaftGroup implements ReplicaGroup {
                 && (votes || listens);
     }
 
-    /** Whether this member takes no part any more until it is opened again: Ratis ends that some seconds after its removal. */
+    /** Whether this member takes no part any more until it is opened again: Ratis closes a failed member, and some removed ones. */
     public boolean hasEnded() {
         LifeCycle.State state = info().getLifeCycleState();
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
+    }
+
+    /** Whether this voter's removal is in its log. It still votes, in case the removal was interrupted. */
+    public boolean isLeaving() {
+        return JointConfiguration.isLosingVote(division()) && !DemotionGuard.isNonVoter(division(), peerId);
     }
 
     public RaftControl control() {
@@ -672,6 +677,7 @@ public final class RaftGroup implements ReplicaGroup {
         endLeadership();
         queue.end();
         monitor.close();
+        requests.stopInstalling();
         CacheEviction.stop(server, groupId);
         try {
             server.close();

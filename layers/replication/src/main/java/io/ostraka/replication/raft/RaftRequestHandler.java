@@ -44,6 +44,11 @@ final class RaftRequestHandler {
      */
     private final Object logOrder = new Object();
 
+    private final Object installing = new Object();
+
+    /** Guarded by {@link #installing}. */
+    private boolean closed;
+
     RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader) {
         this.server = server;
         this.context = context;
@@ -117,9 +122,12 @@ final class RaftRequestHandler {
     }
 
     private RequestVoteReplyProto decideVote(RequestVoteRequestProto request) throws IOException {
-        Optional<RequestVoteReplyProto> granted = leader.hasTimedOut()
-                ? OutdatedVoter.vote(division(request.getServerRequest()), request)
-                : Optional.empty();
+        if (!leader.hasTimedOut()) {
+            return server.requestVote(request);
+        }
+        var division = division(request.getServerRequest());
+        JointConfiguration.activateNewVoter(division);
+        Optional<RequestVoteReplyProto> granted = OutdatedVoter.vote(division, request);
         return granted.isPresent() ? granted.get() : server.requestVote(request);
     }
 
@@ -208,13 +216,25 @@ final class RaftRequestHandler {
         }
         InstallSnapshotReplyProto reply;
         synchronized (logOrder) {
-            reply = server.installSnapshot(withSafeConfiguration(request));
+            synchronized (installing) {
+                if (closed) {
+                    throw new IOException("This member is shutting down");
+                }
+                reply = server.installSnapshot(withSafeConfiguration(request));
+            }
         }
         demotion.update(division(request.getServerRequest()));
         if (reply.getServerReply().getSuccess()) {
             context.incoming().chunkReceived(request.getSnapshotChunk());
         }
         return reply;
+    }
+
+    /** Waits for the current checkpoint chunk and rejects later ones, which Ratis could publish after it has closed. */
+    void stopInstalling() {
+        synchronized (installing) {
+            closed = true;
+        }
     }
 
     /** Ratis adopts and stores the configuration of every chunk, even of one that it rejects as outdated. */

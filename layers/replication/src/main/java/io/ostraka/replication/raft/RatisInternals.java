@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,27 @@ final class RatisInternals {
     /** Stops the election timer without waiting for its thread. */
     static void stopElectionTimer(RaftServer.Division division) throws IOException {
         call(call(division, "getRole"), "shutdownFollowerState");
+    }
+
+    /** Turns a non-voter, or a member that is waiting to be added, into a follower with an election timer. */
+    static void startAsFollower(RaftServer.Division division) throws IOException {
+        LifeCycle.State state = division.getInfo().getLifeCycleState();
+        if (state == LifeCycle.State.STARTING) {
+            call(division, "startAsPeer", RaftPeerRole.FOLLOWER);
+        } else if (state == LifeCycle.State.RUNNING && division.getInfo().isListener()) {
+            stopElectionTimer(division);
+            call(division, "setRole", RaftPeerRole.FOLLOWER, "promotion");
+            call(call(division, "getRole"), "startFollowerState", division, "promotion");
+        }
+    }
+
+    /** Replaces the configuration in memory until the log's newest configuration changes. */
+    static void useConfiguration(RaftServer.Division division, RaftConfiguration configuration) throws IOException {
+        try {
+            call(RaftControl.read(call(division, "getState"), "configurationManager"), "setCurrentConf", configuration);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis keeps configurations in another way", e);
+        }
     }
 
     @Allowed("calls package-private methods of Ratis")
