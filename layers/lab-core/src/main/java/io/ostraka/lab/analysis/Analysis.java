@@ -139,13 +139,22 @@ public record Analysis(
                     "it makes a hot shard if " + Formats.name(key.fields().getFirst())
                             + " rises, which only --time or live inserts can rule out",
                     false);
-            return new Candidate(
-                    worst.measures(),
-                    Stream.concat(worst.costs().stream(), Stream.of(risk))
-                            .sorted(Comparator.comparingDouble(cost -> -cost.penalty()))
-                            .toList());
+            return worst.with(risk);
         }
         return worst;
+    }
+
+    /**
+     * Ranks keys that start with a zone's field by their second field too. Queries that lack the zone are broadcast under
+     * all of them, so load alone does not show which key targets them once the application adds it.
+     */
+    public Analysis withinZones() {
+        FieldUsage usage = new FieldUsage(data.queries());
+        List<Candidate> ranked = candidates.stream()
+                .map(candidate -> Scorer.withinZone(candidate, data, usage))
+                .sorted(Comparator.comparingDouble(Candidate::score).reversed())
+                .toList();
+        return new Analysis(data, scenario, ranked, blocked, rejected, requested, doubts, notes);
     }
 
     /** Returns the sample in the order that a candidate was rated by. */

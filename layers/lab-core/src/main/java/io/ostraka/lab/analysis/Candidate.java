@@ -2,7 +2,9 @@ package io.ostraka.lab.analysis;
 
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.Formats;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,6 +33,14 @@ public record Candidate(Measures measures, List<Cost> costs) {
     /** Returns a score from 0 to 100. Penalties multiply, so strengths cannot make up for a severe drawback. */
     public double score() {
         return costs.stream().mapToDouble(cost -> 1 - cost.penalty).reduce(100, (a, b) -> a * b);
+    }
+
+    Candidate with(Cost added) {
+        return new Candidate(
+                measures,
+                Stream.concat(costs.stream(), Stream.of(added))
+                        .sorted(Comparator.comparingDouble(cost -> -cost.penalty()))
+                        .toList());
     }
 
     /** Returns the serious costs. */

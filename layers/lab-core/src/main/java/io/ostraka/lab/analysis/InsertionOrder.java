@@ -18,6 +18,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -100,8 +101,21 @@ final class InsertionOrder {
                 && sample.recentInserts().isEmpty()
                 && !key.isHashed(0)
                 && field != null
-                && field.mayRise()
-                && (field.isUnique() || field.mayRiseInGroups());
+                && ((field.mayRise() && field.isUnique())
+                        || (field.mayRiseInGroups() && (field.mayRise() || arrivesInGroups(field))));
+    }
+
+    /** Distinguishes an order number, whose documents are adjacent, from a tenant, whose documents are spread over time. */
+    private boolean arrivesInGroups(FieldProfile field) {
+        FieldPath path = FieldPath.of(field.path());
+        List<SampledDocument> documents = sample.documents();
+        return IntStream.range(1, documents.size())
+                        .filter(i -> documents
+                                .get(i)
+                                .get(path)
+                                .equals(documents.get(i - 1).get(path)))
+                        .count()
+                > documents.size() / 4;
     }
 
     private Optional<Sample> alternative(FieldProfile field) {

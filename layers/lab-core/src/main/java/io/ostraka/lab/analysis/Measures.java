@@ -46,12 +46,14 @@ public record Measures(
         Growth growth = Growth.simulate(key, data.sample(), keys, scenario);
         List<FieldPath> paths = key.fields().stream().map(FieldPath::of).toList();
         QueryRouting routing = QueryRouting.of(growth.table(), data.collection(), data.queries(), scenario.shards());
+        double keyUpdateShare =
+                share(data.queries(), query -> query.write() && paths.stream().anyMatch(query::modifies));
         return new Measures(
                 key,
                 ValueStatistics.of(key, data.sample(), keys, scenario),
                 growth,
                 routing,
-                share(data.queries(), query -> query.write() && paths.stream().anyMatch(query::modifies)),
+                keyUpdateShare,
                 share(
                         data.queries(),
                         query -> query.multiUpsert()
@@ -59,7 +61,7 @@ public record Measures(
                                         .keySet()
                                         .containsAll(paths)),
                 scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())),
-                ShardLoad.of(growth, routing.all(), data, scenario.shards()),
+                ShardLoad.of(growth, routing.all(), keyUpdateShare, data, scenario.shards()),
                 assumedRising);
     }
 

@@ -23,6 +23,9 @@ final class Scorer {
     private static final double SERIOUS_PENALTY = 0.15;
     private static final double SERIOUS_OVERLOAD = 0.2;
 
+    /** Outweighs hashing and sampling noise, but not a hot shard or queries that are already targeted. */
+    private static final double UNTARGETED_IN_ZONE_PENALTY = 0.15;
+
     private final Measures measures;
     private final Dataset data;
     private final Scenario scenario;
@@ -46,8 +49,24 @@ final class Scorer {
                         .toList());
     }
 
-    private void scoreDistribution() {
+    /** Adds the cost of the queries that lack a key's second field, which selects the shard within a zone. */
+    static Candidate withinZone(Candidate candidate, Dataset data, FieldUsage usage) {
+        if (candidate.key().size() < 2 || data.queries().isEmpty()) {
+            return candidate;
+        }
+        String field = candidate.key().fields().get(1);
+        double lacking = 1 - (double) usage.count(field) / data.queries().size();
+        return lacking == 0
+                ? candidate
+                : candidate.with(new Candidate.Cost(
+                        "untargeted in zone",
+                        UNTARGETED_IN_ZONE_PENALTY * lacking,
+                        percent(lacking) + " of the queries lack " + Formats.name(field)
+                                + ", which selects the shard within a zone",
+                        false));
+    }
 
+    private void scoreDistribution() {
         ValueStatistics values = measures.values();
         int documents = data.sample().documents().size();
         scoreInserts();
@@ -78,10 +97,9 @@ final class Scorer {
 
     private void scoreInserts() {
         Growth growth = measures.growth();
-        int perPeriod =
-                data.sample().documents().size() / 2 / growth.insertShares().size();
+        int perPeriod = growth.periodInserts();
         double average = overload(growth.hottestInsertShare(), perPeriod);
-        double latest = overload(growth.latestInsertShare(), growth.latestInserts(data.sample()));
+        double latest = overload(growth.latestInsertShare(), growth.latestInserts());
         double penalty = measures.load().penalty(measures.load().hotInserts());
         // A hot shard also limits future growth, even if inserts are rare today.
         add(
@@ -131,7 +149,7 @@ final class Scorer {
         if (measures.keyUpdateShare() > 0) {
             add(
                     "key updates",
-                    0.05 + 0.75 * Math.sqrt(measures.keyUpdateShare()),
+                    0.05 + 0.95 * measures.load().penalty(measures.load().keyUpdates()),
                     percent(measures.keyUpdateShare())
                             + " of the queries change a key field, which can move a document to another shard",
                     true);

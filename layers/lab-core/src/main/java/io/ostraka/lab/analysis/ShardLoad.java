@@ -10,28 +10,34 @@ import org.jspecify.annotations.NullMarked;
  * reaches. Sampling noise is removed, so that it cannot decide a ranking.
  *
  * @param insertShare the share of inserts in the workload
+ * @param keyUpdates the load of the transactions that move documents whose key changes
  */
 @NullMarked
-public record ShardLoad(int shards, double insertShare, double hotInserts, double scatterGather, double hotQueries) {
+public record ShardLoad(
+        int shards, double insertShare, double hotInserts, double scatterGather, double hotQueries, double keyUpdates) {
+    /** The requests that a second participant adds to a write: its statement and the two-phase commit. */
+    public static final int DISTRIBUTED_WRITE_REQUESTS = 4;
+
     private static final double MIN_LOGGED_SHARE = 0.05;
     private static final double MIN_ASSUMED_SHARE = 0.2;
     private static final double ROUNDING = 1e-9;
 
     /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */
-    static ShardLoad of(Growth growth, QueryRouting.Tally queries, Dataset data, int shards) {
+    static ShardLoad of(Growth growth, QueryRouting.Tally queries, double keyUpdateShare, Dataset data, int shards) {
         double even = 1.0 / shards;
-        int perPeriod =
-                data.sample().documents().size() / 2 / growth.insertShares().size();
+        int perPeriod = growth.periodInserts();
         double inserts = Math.max(
                 excess(growth.hottestInsertShare(), even, perPeriod, shards),
-                excess(growth.latestInsertShare(), even, growth.latestInserts(data.sample()) / 2, shards));
+                excess(growth.latestInsertShare(), even, growth.latestInserts() / 2, shards));
         if (queries.count() == 0) {
-            return new ShardLoad(shards, 1, inserts, 0, 0);
+            return new ShardLoad(shards, 1, inserts, 0, 0, 0);
         }
         double mean = queries.meanShards() / shards;
         double skew = excess(queries.busiestReach(), mean, queries.count(), shards);
-        double assumed =
-                inserts > 0 && inserts + ROUNDING > mean - even + skew ? 1 - MIN_ASSUMED_SHARE : MIN_ASSUMED_SHARE;
+        double moves = keyUpdateShare * DISTRIBUTED_WRITE_REQUESTS / shards;
+        double assumed = inserts > 0 && inserts + ROUNDING > mean - even + skew + moves
+                ? 1 - MIN_ASSUMED_SHARE
+                : MIN_ASSUMED_SHARE;
         double share = data.inserts() == 0
                 ? assumed
                 : Math.clamp(
@@ -39,7 +45,12 @@ public record ShardLoad(int shards, double insertShare, double hotInserts, doubl
                         MIN_LOGGED_SHARE,
                         1 - MIN_LOGGED_SHARE);
         return new ShardLoad(
-                shards, share, share * inserts, (1 - share) * Math.max(0, mean - even), (1 - share) * skew);
+                shards,
+                share,
+                share * inserts,
+                (1 - share) * Math.max(0, mean - even),
+                (1 - share) * skew,
+                (1 - share) * moves);
     }
 
     /** Returns by how much the largest of the shards' shares exceeds their mean, beyond what chance explains. */
@@ -54,7 +65,7 @@ public record ShardLoad(int shards, double insertShare, double hotInserts, doubl
     }
 
     public double total() {
-        return even() + hotInserts + scatterGather + hotQueries;
+        return even() + hotInserts + scatterGather + hotQueries + keyUpdates;
     }
 
     /** Returns the penalty for one of the causes. Together they leave a quarter of the score if one shard gets everything. */

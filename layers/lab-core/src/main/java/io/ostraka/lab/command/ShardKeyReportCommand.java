@@ -13,6 +13,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
+import io.ostraka.lab.input.MultikeyIndexes;
 import io.ostraka.lab.input.NamespaceSelector;
 import io.ostraka.lab.input.QuerySampler;
 import io.ostraka.lab.model.CollectionInfo;
@@ -113,7 +114,8 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
     private record Reader(LocalConnection connection, Namespace namespace, Operation operation) {
         Dataset dataset() {
             Diagnostics diagnostics = new Diagnostics(_ -> {});
-            return diagnostics.dataset(metadata(), documents(), queries(diagnostics));
+            CollectionInfo info = metadata();
+            return diagnostics.dataset(info, documents(info, diagnostics), queries(diagnostics));
         }
 
         Scenario scenario(Dataset data) {
@@ -160,7 +162,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                             .isEmpty());
         }
 
-        private Sample documents() {
+        private Sample documents(CollectionInfo info, Diagnostics diagnostics) {
             BsonDocument stats =
                     connection.run(namespace.database(), new Document("collStats", namespace.collection()));
             int size = Math.clamp(
@@ -176,6 +178,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     namespace.database(),
                     aggregate(namespace.collection(), new Document("$sample", new Document("size", size))),
                     document -> sampler.add(RawDocument.of(document)));
+            MultikeyIndexes.check(command -> connection.run(namespace.database(), command), info, sampler, diagnostics);
             return sampler.finish(
                     namespace.toString(),
                     Math.max(sampler.seen(), stats.getNumber("count").longValue()),

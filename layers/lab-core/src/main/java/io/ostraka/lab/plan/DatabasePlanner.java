@@ -160,7 +160,7 @@ public final class DatabasePlanner {
                     .distinct()
                     .limit(MAX_ZONED_KEYS)
                     .toList();
-            analysis = run.apply(keys, false);
+            analysis = run.apply(keys, false).withinZones();
             // A global index would store values outside their zone.
             options = KeyChoice.all(analysis, false).stream()
                     .filter(choice ->

@@ -1,5 +1,6 @@
 package io.ostraka.lab.plan;
 
+import io.ostraka.lab.analysis.ShardLoad;
 import io.ostraka.lab.input.DatabaseWorkload;
 import io.ostraka.lab.model.Join;
 import io.ostraka.lab.model.TransactionShape;
@@ -135,7 +136,7 @@ final class JointChoice {
                 .sum();
         return cost
                 + (joinsAcrossShards(placements)
-                                + KeyChoice.DISTRIBUTED_WRITE_REQUESTS * transactionsAcrossShards(placements))
+                                + ShardLoad.DISTRIBUTED_WRITE_REQUESTS * transactionsAcrossShards(placements))
                         / shards;
     }
 

@@ -55,9 +55,6 @@ public record KeyChoice(
         }
     }
 
-    /** The requests that a second participant adds to a write: its statement and the two-phase commit. */
-    static final int DISTRIBUTED_WRITE_REQUESTS = 4;
-
     private static final int MAX_LOOKUP_INDEXES = 2;
     private static final double MIN_SAVING = 0.15;
     private static final double COST_PER_INDEX = 1.05;
@@ -131,7 +128,8 @@ public record KeyChoice(
                 served,
                 1 + owners,
                 writes,
-                (served * (load.shards() - 1 - owners) - writes * DISTRIBUTED_WRITE_REQUESTS) / load.shards());
+                (served * (load.shards() - 1 - owners) - writes * ShardLoad.DISTRIBUTED_WRITE_REQUESTS)
+                        / load.shards());
     }
 
     /** Estimates the shards that hold a typical document's value, if documents are placed independently of it. */

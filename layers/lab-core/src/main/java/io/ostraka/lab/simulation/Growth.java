@@ -29,6 +29,8 @@ import org.jspecify.annotations.NullMarked;
  * @param insertShares for each period, each shard's share of the inserts
  * @param hottestInsertShare the share of inserts that went to whichever shard was busiest at the time
  * @param latestInsertShare the busiest shard's share in the last period, or of the inserts observed on a server
+ * @param periodInserts the number of independent inserts in a period, which determines the sampling noise
+ * @param latestInserts the number of independent inserts behind {@code latestInsertShare}
  * @param migratedShare the bytes migrated, relative to the final size
  * @param dominantValues the dominant values of the first field
  * @param pinnedRanges the zones that spread those of them that are surging
@@ -42,6 +44,8 @@ public record Growth(
         List<List<Double>> insertShares,
         double hottestInsertShare,
         double latestInsertShare,
+        int periodInserts,
+        int latestInserts,
         double migratedShare,
         List<DominantValue> dominantValues,
         List<PinnedRange> pinnedRanges) {
@@ -116,6 +120,11 @@ public record Growth(
                     .toList());
             collection.balance();
         }
+        FieldPath leading = FieldPath.of(key.fields().getFirst());
+        int periodInserts = InsertGroups.independentInserts(
+                leading, sample.documents(), (double) count / sample.total(), count / 2 / periods, scenario.shards());
+        List<SampledDocument> recent = sample.recentInserts();
+        int window = Math.min(recent.size(), MIN_INSERTS_PER_SHARD_AND_PERIOD * scenario.shards());
         return new Growth(
                 splits,
                 chunkBytes,
@@ -123,9 +132,11 @@ public record Growth(
                 collection.dataShares(),
                 insertShares,
                 hottest / (count - count / 2),
-                sample.recentInserts().isEmpty()
-                        ? latest
-                        : observedShare(collection.table(), sample.recentInserts(), scenario.shards()),
+                recent.isEmpty() ? latest : observedShare(collection.table(), recent, scenario.shards()),
+                periodInserts,
+                recent.isEmpty()
+                        ? periodInserts
+                        : InsertGroups.independentInserts(leading, recent, 1, window, scenario.shards()),
                 collection.migratedShare(),
                 dominant,
                 pinned);
@@ -136,13 +147,6 @@ public record Growth(
         return insertShares.stream()
                 .mapToDouble(Collections::max)
                 .reduce(Math.max(hottestInsertShare, latestInsertShare), Math::max);
-    }
-
-    /** Returns the number of inserts from which {@link #latestInsertShare} is computed. */
-    public int latestInserts(Sample sample) {
-        return sample.recentInserts().isEmpty()
-                ? sample.documents().size() / 2 / insertShares.size()
-                : Math.min(sample.recentInserts().size(), MIN_INSERTS_PER_SHARD_AND_PERIOD * dataShares.size());
     }
 
     private static double observedShare(RoutingTable table, List<SampledDocument> inserts, int shards) {
@@ -195,7 +199,7 @@ public record Growth(
     }
 
     /** Recognizes a day, an hour or a minute. It lasts that long however few of its documents were sampled. */
-    private static boolean isPeriod(BsonValue value) {
+    static boolean isPeriod(BsonValue value) {
         return value.isDateTime()
                 ? value.asDateTime().getValue() % MINUTE_MILLIS == 0
                 : value.isString()

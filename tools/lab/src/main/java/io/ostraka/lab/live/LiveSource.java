@@ -15,6 +15,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.input.LogReader;
+import io.ostraka.lab.input.MultikeyIndexes;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
@@ -188,14 +189,17 @@ public final class LiveSource implements AutoCloseable {
             sampler.add(RawDocument.of(bytes));
             progress.update("Sampling documents", sampler.seen(), Math.min(total, sampleSize));
         });
-        MultikeyIndexes.arrayPaths(collection, info, diagnostics).forEach((path, index) -> {
-            if (sampler.addIndexedArray(path, index)) {
-                diagnostics.note(path + " cannot be in the key of " + info.namespace() + ", because the index " + index
-                        + " is multikey. If the field no longer holds arrays, drop and recreate the index.");
-            }
-        });
+        MultikeyIndexes.check(this::replyTo, info, sampler, diagnostics);
         return sampler.tryFinish(
                 share < 1 ? total : sampler.seen(), !random && info.currentKey().isEmpty());
+    }
+
+    private BsonDocument replyTo(Document command) {
+        try {
+            return database.runCommand(command, database.getReadPreference(), BsonDocument.class);
+        } catch (MongoCommandException e) {
+            return e.getResponse();
+        }
     }
 
     /** Reads the query analyzer's samples, or the profiler's entries if there are no samples or only it shows joins. */

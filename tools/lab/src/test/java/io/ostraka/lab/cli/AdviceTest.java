@@ -280,14 +280,32 @@ class AdviceTest {
                 .contains("import sorted by state");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, 12})
+    void hashesAnOrderNumberThatACopiedDateHides(int lines) throws IOException {
+        int orders = DOCUMENTS / lines;
+        LabRun run = analyze(
+                i -> "_id: 'k" + random.nextLong() + "', no: " + i / lines + ", created_at: {$date: "
+                        + (1_700_000_000_000L + i / lines * 617 % orders * 3_600_000L) + "}",
+                i -> find("no: " + i * 7 % orders));
+        assertThat(run.bestKey()).startsWith("{no: 'hashed'");
+        assertThat(run.problems(run.bestKey())).doesNotContain("hot shard");
+        assertThat(run.out()).contains("it makes a hot shard if no rises");
+    }
+
     @Test
-    void warnsOfAnOrderNumberThatACopiedDateHides() throws IOException {
-        assertThat(analyze(
-                                i -> "_id: 'k" + random.nextLong() + "', no: " + i / 4 + ", created_at: {$date: "
-                                        + (1_700_000_000_000L + i / 4 * 617 % 1_000 * 3_600_000L) + "}",
-                                i -> find("no: " + i * 7 % 1_000))
-                        .out())
-                .contains("it makes a hot shard if no rises");
+    void acceptsKeyUpdatesThatCostLessThanTheBroadcastsTheyAvoid() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: " + i + ", owner: " + random.nextInt(1_000_000),
+                i -> i % 2 == 0
+                        ? "{insert: 'c', documents: [{}]}"
+                        : i % 20 == 1
+                                ? "{update: 'c', updates: [{q: {_id: " + i + "}, u: {$set: {owner: 1}}}]}"
+                                : find((i % 20 < 12 ? "owner: " : "other: ") + random.nextInt(1_000_000)),
+                "--key={_id: 'hashed'}",
+                "--key={owner: 'hashed'}");
+        assertThat(run.bestKey()).isEqualTo("{owner: 'hashed'}");
+        assertThat(run.problems(run.bestKey())).contains("key updates");
     }
 
     @Test

@@ -154,6 +154,11 @@ class ClusterTest {
                                     "--json")
                             .out())
                     .contains("multikey index serial_1");
+            assertThat(client.getDatabase("admin")
+                            .runCommand(new Document("shardKeyReport", "shop.c"))
+                            .getList("rejected", Document.class))
+                    .asString()
+                    .contains("multikey index serial_1");
         }
     }
 }

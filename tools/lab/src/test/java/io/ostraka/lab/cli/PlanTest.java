@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -29,7 +31,12 @@ class PlanTest {
 
     @BeforeAll
     static void export() throws IOException {
-        write("orders.json", DOCUMENTS, i -> "{_id: " + i + ", region: '" + (i % 4 == 0 ? "EU" : "US") + "'}");
+        Random random = new Random(1);
+        write(
+                "orders.json",
+                DOCUMENTS,
+                i -> "{_id: " + i + ", region: '" + (i % 4 == 0 ? "EU" : "US") + "', userId: '"
+                        + new UUID((random.nextLong() & ~0xf000L) | 0x4000, Long.MIN_VALUE) + "'}");
         write("lines.csv", DOCUMENTS, i -> i == 0 ? "orderId,sku" : i / 2 + "," + i % 7);
         write("payments.json", DOCUMENTS, i -> "{order: " + i + "}");
         write("users.json", DOCUMENTS, i -> "{_id: " + i + ", email: '" + i + "@example.com'}");
