@@ -41,7 +41,12 @@ record Response(int status, String type, String body) {
             case AUTHENTICATION_FAILED -> 401;
             case UNAUTHORIZED -> 403;
             case NAMESPACE_NOT_FOUND, NAMESPACE_NOT_SHARDED -> 404;
-            case BAD_VALUE, TYPE_MISMATCH, INVALID_NAMESPACE, IDL_UNKNOWN_FIELD, ILLEGAL_OPERATION -> 400;
+            case BAD_VALUE,
+                    TYPE_MISMATCH,
+                    INVALID_NAMESPACE,
+                    IDL_UNKNOWN_FIELD,
+                    ILLEGAL_OPERATION,
+                    COMMAND_NOT_SUPPORTED_ON_VIEW -> 400;
             default -> 503;
         };
         return text(status, String.valueOf(error.getMessage()));

@@ -75,8 +75,14 @@ public final class QueryAnalyzer implements CommandObserver {
             sampleBulkWrite(current, fields);
             return;
         }
+        if (command.equals("aggregate")) {
+            if (!readsDocuments(fields)) {
+                return;
+            }
+            sampleJoins(current, namespace, fields);
+        }
         SampleWindow window = window(current, namespace);
-        if (window == null || (command.equals("aggregate") && !readsDocuments(fields))) {
+        if (window == null) {
             return;
         }
         switch (command) {
@@ -94,6 +100,17 @@ public final class QueryAnalyzer implements CommandObserver {
                 && aggregate.requiredDocuments("pipeline").stream()
                         .limit(1)
                         .noneMatch(stage -> METADATA_STAGES.contains(stage.firstName()));
+    }
+
+    private void sampleJoins(AnalyzerSettings current, String namespace, Fields fields) {
+        int nameStart = namespace.indexOf('.') + 1;
+        SampledJoins joins = new SampledJoins((collection, sample) -> {
+            SampleWindow window = window(current, namespace.substring(0, nameStart) + collection);
+            if (window != null) {
+                window.offer("aggregate", sample);
+            }
+        });
+        joins.offer(namespace.substring(nameStart), fields.requiredDocuments("pipeline"));
     }
 
     private void sampleBulkWrite(AnalyzerSettings current, Fields fields) {

@@ -70,11 +70,12 @@ export function reportContent(report) {
       `Based on ${count(report.documents.sampled, "document")} and ${count(report.queries.sampled, "query sample")}, projected to ${bytes(report.projectedBytes)} on ${report.shards} shards.`,
       ...report.notes,
     ]),
-    report.queries.total === 0 && [
-      muted("To rank keys by your queries too, sample them first:"),
-      command(
-        `db.adminCommand({configureQueryAnalyzer: ${JSON.stringify(report.collection)}, mode: "full", samplesPerSecond: 10})`,
-      ),
-    ],
+    report.queries.total === 0 &&
+      !report.timeSeries && [
+        muted("To rank keys by your queries too, sample them first:"),
+        command(
+          `db.adminCommand({configureQueryAnalyzer: ${JSON.stringify(report.collection)}, mode: "full", samplesPerSecond: 10})`,
+        ),
+      ],
   ];
 }

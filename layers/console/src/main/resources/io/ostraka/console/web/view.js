@@ -24,7 +24,11 @@ export function shardColor(name) {
 }
 
 export const sum = (items, value) => items.reduce((total, item) => total + value(item), 0);
-export const number = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 });
+export const number = (value) =>
+  value.toLocaleString(
+    "en",
+    value < 0.1 ? { maximumSignificantDigits: 1 } : { maximumFractionDigits: value < 10 ? 1 : 0 },
+  );
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 export const percent = (share) => (typeof share === "number" ? `${number(share * 100)}%` : "–");
 export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");

@@ -23,7 +23,8 @@ final class Caveats {
         List<SampledDocument> documents = data.sample().documents();
         if (data.queries().isEmpty()) {
             notes.add(
-                    "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: pass --queries, or enable configureQueryAnalyzer or the profiler.");
+                    "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: pass --queries, or enable "
+                            + (data.collection().isTimeSeries() ? "" : "configureQueryAnalyzer or ") + "the profiler.");
         } else if (data.queries().size() < MIN_QUERIES) {
             notes.add("The query sample is small: shares can be off by "
                     + Math.round(100 / Math.sqrt(data.queries().size())) + " percentage points.");

@@ -192,7 +192,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     aggregate(
                             1,
                             new Document("$listSampledQueries", new Document("namespace", namespace.toString())),
-                            new Document("$limit", MAX_QUERIES)),
+                            new Document("$sample", new Document("size", MAX_QUERIES))),
                     query -> diagnostics.attempt(() -> "$listSampledQueries", () -> sampler.add(query)));
             return sampler;
         }

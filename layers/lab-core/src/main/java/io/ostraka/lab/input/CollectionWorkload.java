@@ -29,7 +29,7 @@ final class CollectionWorkload {
                     : Math.max(1, statement.documents().size());
         } else if (statement.truncated()) {
             incomplete++;
-        } else {
+        } else if (!statement.isSampledJoin()) {
             QueryParser.parse(
                             statement.name(),
                             statement.body(),

@@ -38,6 +38,11 @@ public final class LogReader {
             return name.equals("insert");
         }
 
+        /** Returns whether this is a sample of the joined collection, which does not count as a query of the source. */
+        boolean isSampledJoin() {
+            return name.equals("join");
+        }
+
         /** Returns the inserted documents, which logs often omit. */
         List<BsonValue> documents() {
             return body.isDocument("document")
@@ -95,6 +100,9 @@ public final class LogReader {
             if (text(record, "msg").equals("Slow query")) {
                 addLogEntry(record);
             }
+        } else if (record.get("cmd") instanceof BsonDocument sample
+                && sample.get("join") instanceof BsonDocument join) {
+            addStatement("join", databaseOf(text(record, "ns")) + "." + text(join, "aggregate"), join, join, false);
         } else if (DATA_COMMANDS.contains(text(record, "cmdName"))) {
             addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
         } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {

@@ -48,7 +48,7 @@ public final class QuerySampler {
             }
             return;
         }
-        boolean used = selects(statement.database(), statement.collection());
+        boolean used = !statement.isSampledJoin() && selects(statement.database(), statement.collection());
         if (used) {
             workload.add(statement);
         }

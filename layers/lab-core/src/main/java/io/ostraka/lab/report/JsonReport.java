@@ -62,6 +62,7 @@ public final class JsonReport {
                                 "queries",
                                 new Document("total", data.totalQueries())
                                         .append("sampled", data.queries().size()))
+                        .append("timeSeries", data.collection().isTimeSeries())
                         .append("skippedRecords", data.skippedRecords())
                         .append("notes", analysis.notes())
                         .toJson(JsonWriterSettings.builder().indent(true).build())

@@ -92,10 +92,15 @@ final class QueryDistribution {
 
     void add(RawDocument sample) {
         context.interruption().check();
+        BsonDocument decoded = sample.toBson();
+        // A sampled join lacks the values that it looked up, so it cannot be routed.
+        if (decoded.get("cmd") instanceof BsonDocument command && command.containsKey("join")) {
+            return;
+        }
         SampledStatement statement;
         Optional<byte[]> exact;
         try {
-            statement = SampledStatement.parse(sample.toBson(), defaultCollation, context);
+            statement = SampledStatement.parse(decoded, defaultCollation, context);
             exact = exactKey(statement);
         } catch (CommandException | BSONException e) {
             // A write command succeeds, and is sampled, even if one of its statements is invalid.

@@ -192,9 +192,10 @@ final class HeatMap {
         }
     }
 
+    /** Shortens the reply, but keeps a single document visible in a period of 24 hours. */
     private static List<Double> round(double[] rates) {
         return Arrays.stream(rates)
-                .mapToObj(rate -> Math.rint(rate * 100) / 100)
+                .mapToObj(rate -> rate < 1 ? Math.rint(rate * 1e6) / 1e6 : Math.rint(rate * 100) / 100)
                 .toList();
     }
 }

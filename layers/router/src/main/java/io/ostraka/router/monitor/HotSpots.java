@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -81,11 +82,11 @@ final class HotSpots {
                             table.namespace()))
                     .orElse("One shard at a time takes the writes to " + table.namespace());
             if (write && !table.key().isHashed(0) && isMonotonic(accesses)) {
-                String field = table.key().fields().getFirst();
                 return Optional.of(problem(
                         "monotonicKey",
                         title,
-                        "The values of '" + field + "' are monotonic, so writes go to one chunk.",
+                        "The values of '" + movingField(table.key().fields(), accesses)
+                                + "' are monotonic, so writes go to one chunk.",
                         adminCommand(
                                 new Document("shardKeyReport", table.namespace().toString()))));
             }
@@ -175,6 +176,16 @@ final class HotSpots {
                         Collectors.toList()))
                 .values());
         return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
+    }
+
+    /** Returns the first field that varies in the middle half of the keys, such as the time after one busy tenant. */
+    private static String movingField(List<String> fields, List<KeySamples.Access> accesses) {
+        BsonDocument low = quantile(accesses, 0.25).value();
+        BsonDocument high = quantile(accesses, 0.75).value();
+        return fields.stream()
+                .filter(field -> !Objects.equals(low.get(field), high.get(field)))
+                .findFirst()
+                .orElse(fields.getFirst());
     }
 
     private static boolean ascends(List<List<KeySamples.Access>> periods) {

@@ -96,11 +96,13 @@ public final class KeyRemedies {
         if (candidates.isEmpty() || Replies.flag(candidates.getFirst(), "current")) {
             return new Remedy("The shard key report found no better key.", Optional.empty(), queries < MIN_QUERIES);
         }
+        // The queries of a time series cannot be sampled.
+        String evidence = Replies.flag(report, "timeSeries") ? "ostraka lab with --queries" : "configureQueryAnalyzer";
         return new Remedy(
                 "The shard key report ranks "
                         + candidates.getFirst().getDocument("key").toJson() + " first"
                         + (queries == 0
-                                ? ", but it saw no queries: run configureQueryAnalyzer before you change the key."
+                                ? ", but it saw no queries: run " + evidence + " before you change the key."
                                 : ", on " + queries + " sampled queries."),
                 Optional.of(report.getArray("commands").stream()
                         .map(line -> line.asString().getValue())

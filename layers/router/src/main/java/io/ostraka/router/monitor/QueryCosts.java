@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -49,7 +51,9 @@ final class QueryCosts {
             recordedThisSecond.incrementAndGet();
             record(
                     new Shape(
-                            truncate(namespace), operation.command(), truncate(describe(operation.command(), fields))),
+                            truncate(operation.command().equals("bulkWrite") ? bulkNamespaces(fields) : namespace),
+                            operation.command(),
+                            truncate(describe(operation.command(), fields))),
                     new Totals(weight, weight * nanos));
         }
     }
@@ -68,11 +72,11 @@ final class QueryCosts {
 
     /** Returns the filter or pipeline without its values. A batch is described by its first statement. */
     private static String describe(String command, Fields fields) {
-        RawDocument statement = command.equals("update") || command.equals("delete")
-                ? fields.documents(command + "s")
-                        .flatMap(all -> all.stream().findFirst())
-                        .orElse(RawDocument.EMPTY)
-                : fields.body();
+        RawDocument statement = switch (command) {
+            case "update", "delete" -> first(fields, command + "s");
+            case "bulkWrite" -> first(fields, "ops");
+            default -> fields.body();
+        };
         StringBuilder text = new StringBuilder();
         for (String name : List.of("filter", "query", "q", "pipeline")) {
             RawCursor value = statement.find(name);
@@ -81,6 +85,17 @@ final class QueryCosts {
             }
         }
         return text.toString();
+    }
+
+    private static RawDocument first(Fields fields, String batch) {
+        return fields.documents(batch).flatMap(all -> all.stream().findFirst()).orElse(RawDocument.EMPTY);
+    }
+
+    private static String bulkNamespaces(Fields fields) {
+        return fields.documents("nsInfo").orElse(List.of()).stream()
+                .limit(MAX_ARRAY_ELEMENTS)
+                .map(info -> info.get("ns") instanceof BsonString name ? name.getValue() : "")
+                .collect(Collectors.joining(", "));
     }
 
     private static void mask(RawCursor value, StringBuilder text) {

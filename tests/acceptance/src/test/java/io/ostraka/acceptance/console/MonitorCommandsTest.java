@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +112,9 @@ class MonitorCommandsTest {
         Document zoomed =
                 console.admin.run("{keyHeatMap: 'd.heat', seconds: 86400, min: {'k.a': 110}, max: {'k.a': 115}}");
         assertThat(zoomed.get("writes", Document.class)).containsEntry("documents", 10L);
+        assertThat(zoomed.get("writes", Document.class).get("perSecond"))
+                .asString()
+                .containsPattern("[1-9]");
         assertThat(list(zoomed, "ranges").getFirst()).containsEntry("from", "110");
         assertThat(list(zoomed, "ranges").getLast()).containsEntry("to", "115");
         assertThat(console.admin
@@ -188,6 +193,60 @@ class MonitorCommandsTest {
                 .filteredOn(candidate -> candidate.getBoolean("current"))
                 .singleElement()
                 .matches(current -> current.getDouble("hottestInsertShare") > 0.9);
+    }
+
+    @Test
+    void aBulkWriteHasItsCollectionAndFilterInItsShape() {
+        console.admin.run("{bulkWrite: 1, ops: [{delete: 0, filter: {n: 1}}], nsInfo: [{ns: 'd.bulk'}]}");
+        assertThat(list(console.admin.run("{clusterTraffic: 1, local: true}"), "shapes"))
+                .map(shape -> shape.get("ns") + " " + shape.get("filter"))
+                .contains("d.bulk {n: ?}");
+    }
+
+    @Tag("long")
+    @Test
+    void reportCountsTheJoinsThatReadACollection() {
+        console.admin.run("{shardCollection: 'd.lines', key: {k: 'hashed'}}");
+        var lines = console.client.getDatabase("d").getCollection("lines");
+        lines.insertMany(documents(2_000, i -> i / 2));
+        var orders = console.shard("orders", "k");
+        orders.insertOne(new Document("k", 1));
+        console.admin.run("{configureQueryAnalyzer: 'd.lines', mode: 'full', samplesPerSecond: 50}");
+        String join = "{$lookup: {from: 'lines', localField: 'k', foreignField: 'k', as: 'lines'}}";
+        List<Document> samples = new ArrayList<>();
+        await(() -> {
+            Stream.of(join, "{$facet: {a: [" + join + "]}}", "{$unionWith: {coll: 'orders', pipeline: [" + join + "]}}")
+                    .forEach(stage ->
+                            orders.aggregate(List.of(Document.parse(stage))).first());
+            lines.find(new Document("n", samples.size())).first();
+            samples.clear();
+            return console.client
+                            .getDatabase("admin")
+                            .aggregate(List.of(Document.parse("{$listSampledQueries: {namespace: 'd.lines'}}")))
+                            .into(samples)
+                            .size()
+                    >= 150;
+        });
+        Document best = list(console.admin.run("{shardKeyReport: 'd.lines'}"), "candidates")
+                .getFirst();
+        assertThat(best).containsEntry("current", true);
+        assertThat(list(best.get("targeting", Document.class), "shapes").getFirst())
+                .containsEntry("shape", "$lookup in orders {k: ?}");
+        assertThat(console.admin
+                        .run("{analyzeShardKey: 'd.lines', key: {n: 1}, keyCharacteristics: false}")
+                        .getEmbedded(List.of("readDistribution", "percentageOfSingleShardReads"), Double.class))
+                .isEqualTo(100);
+    }
+
+    @Tag("long")
+    @Test
+    void aProblemNamesTheRisingFieldAfterAConstantOne() {
+        console.admin.run("{shardCollection: 'd.tenant', key: {tenant: 1, k: 1}}");
+        var collection = console.client.getDatabase("d").getCollection("tenant");
+        AtomicLong next = new AtomicLong();
+        Document problem = console.awaitProblem(
+                "monotonicKey", "d.tenant", () -> collection.insertMany(documents(20, _ -> next.incrementAndGet())));
+        assertThat(problem.getString("detail")).startsWith("The values of 'k' are monotonic");
     }
 
     @ParameterizedTest

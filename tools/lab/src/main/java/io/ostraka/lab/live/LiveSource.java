@@ -233,7 +233,7 @@ public final class LiveSource implements AutoCloseable {
             var _ = read("system.profile", profile.find(), reader::add);
         } else {
             diagnostics.note(
-                    "Sampled queries do not show transactions, which collections are joined, or how busy each collection is. Pass a log with --queries to count these.");
+                    "Sampled queries do not show transactions, which joins colocation would keep on one shard, or how busy each collection is. Pass a log with --queries to count these.");
         }
     }
 
