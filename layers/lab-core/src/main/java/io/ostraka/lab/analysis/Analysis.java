@@ -12,6 +12,7 @@ import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
+import io.ostraka.lab.simulation.IndexedLookups;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
@@ -88,9 +89,10 @@ public record Analysis(
         keys.forEach(key -> KeyRules.conflictingIndexes(key, data.collection(), scenario.target())
                 .forEach(index -> rejected.putIfAbsent(key, KeyRules.describeConflict(index))));
 
+        IndexedLookups lookups = IndexedLookups.of(data, scenario);
         AtomicInteger done = new AtomicInteger();
         Function<ShardKey, Candidate> evaluate = key -> {
-            Candidate worst = worstCase(key.withHashVersion(HashVersion.V2), data, order, scenario, usage);
+            Candidate worst = worstCase(key.withHashVersion(HashVersion.V2), data, order, scenario, usage, lookups);
             progress.update("Simulating keys", done.incrementAndGet(), keys.size());
             return worst;
         };
@@ -123,12 +125,21 @@ public record Analysis(
     }
 
     private static Candidate worstCase(
-            ShardKey key, Dataset data, InsertionOrder order, Scenario scenario, FieldUsage usage) {
-        Candidate worst = Scorer.score(Measures.of(key, data, scenario, Optional.empty()), data, scenario, usage);
+            ShardKey key,
+            Dataset data,
+            InsertionOrder order,
+            Scenario scenario,
+            FieldUsage usage,
+            IndexedLookups lookups) {
+        Candidate worst =
+                Scorer.score(Measures.of(key, data, scenario, lookups, Optional.empty()), data, scenario, usage);
         for (Map.Entry<String, Sample> other : order.alternatives(key).entrySet()) {
             Dataset reordered = data.with(other.getValue(), data.queries());
             Candidate candidate = Scorer.score(
-                    Measures.of(key, reordered, scenario, Optional.of(other.getKey())), reordered, scenario, usage);
+                    Measures.of(key, reordered, scenario, lookups, Optional.of(other.getKey())),
+                    reordered,
+                    scenario,
+                    usage);
             // A smaller difference is noise between two simulations.
             worst = candidate.score() < 0.95 * worst.score() ? candidate : worst;
         }

@@ -3,6 +3,7 @@ package io.ostraka.lab.analysis;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
 import java.util.ArrayList;
@@ -49,9 +50,9 @@ final class Caveats {
     static List<String> of(Dataset data, Scenario scenario, FieldUsage usage, List<Candidate> candidates) {
         List<String> notes = new ArrayList<>();
         List<SampledDocument> documents = data.sample().documents();
-        if (!data.collection().globalIndexes().isEmpty()) {
+        if (!data.collection().globalIndexes().isEmpty() && scenario.target() == Product.OSTRAKA) {
             notes.add(
-                    "Lookups by a global index count as broadcasts here; --database takes these indexes into account.");
+                    "A lookup by a global index counts on the shards of its entries and its documents, assuming reads from primaries.");
         }
         double resolution = (double) scenario.bytes() / documents.size() * ValueStatistics.MIN_REPEATS;
         if (resolution > scenario.chunkBytes()) {

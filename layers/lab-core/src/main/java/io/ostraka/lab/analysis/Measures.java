@@ -9,6 +9,7 @@ import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.simulation.Growth;
+import io.ostraka.lab.simulation.IndexedLookups;
 import io.ostraka.lab.simulation.QueryRouting;
 import io.ostraka.lab.simulation.SortedKeys;
 import io.ostraka.query.filter.FilterBounds;
@@ -41,11 +42,13 @@ public record Measures(
         Optional<Double> tenantsAffected,
         ShardLoad load,
         Optional<String> assumedRising) {
-    static Measures of(ShardKey key, Dataset data, Scenario scenario, Optional<String> assumedRising) {
+    static Measures of(
+            ShardKey key, Dataset data, Scenario scenario, IndexedLookups lookups, Optional<String> assumedRising) {
         SortedKeys keys = new SortedKeys(key, data.sample().documents());
         Growth growth = Growth.simulate(key, data.sample(), keys, scenario);
         List<FieldPath> paths = key.fields().stream().map(FieldPath::of).toList();
-        QueryRouting routing = QueryRouting.of(growth.table(), data.collection(), data.queries(), scenario.shards());
+        QueryRouting routing =
+                QueryRouting.of(growth.table(), data.collection(), data.queries(), lookups, scenario.shards());
         double keyUpdateShare =
                 share(data.queries(), query -> query.write() && paths.stream().anyMatch(query::modifies));
         return new Measures(

@@ -10,9 +10,8 @@ import io.ostraka.lab.analysis.ShardLoad;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
-import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.simulation.IndexedLookups;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -68,7 +66,12 @@ public record KeyChoice(
                         analysis,
                         candidate,
                         ostraka && proposeIndexes,
-                        field -> owners.computeIfAbsent(field, _ -> ownersPerValue(analysis, field))))
+                        field -> owners.computeIfAbsent(
+                                field,
+                                _ -> IndexedLookups.ownersPerValue(
+                                        analysis.data().sample(),
+                                        List.of(field),
+                                        analysis.scenario().shards()))))
                 .sorted(Comparator.comparingDouble(KeyChoice::cost))
                 .toList();
     }
@@ -130,26 +133,6 @@ public record KeyChoice(
                 writes,
                 (served * (load.shards() - 1 - owners) - writes * ShardLoad.DISTRIBUTED_WRITE_REQUESTS)
                         / load.shards());
-    }
-
-    /** Estimates the shards that hold a typical document's value, if documents are placed independently of it. */
-    private static double ownersPerValue(Analysis analysis, String field) {
-        Sample sample = analysis.data().sample();
-        int shards = analysis.scenario().shards();
-        FieldPath path = FieldPath.of(field);
-        Collection<Long> counts = sample.documents().stream()
-                .map(document -> document.get(path))
-                .filter(value -> !value.isNull())
-                .collect(Collectors.groupingBy(value -> value, Collectors.counting()))
-                .values();
-        if (counts.isEmpty()) {
-            return shards;
-        }
-        double sampledPeers =
-                counts.stream().mapToDouble(count -> count * (count - 1.0)).sum()
-                        / counts.stream().mapToLong(count -> count).sum();
-        double matches = 1 + sampledPeers * sample.total() / sample.documents().size();
-        return shards * (1 - Math.pow(1 - 1.0 / shards, matches));
     }
 
     public ShardKey key() {

@@ -95,7 +95,8 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
         }
     }
 
-    public static QueryRouting of(RoutingTable table, CollectionInfo collection, List<Query> queries, int shards) {
+    public static QueryRouting of(
+            RoutingTable table, CollectionInfo collection, List<Query> queries, IndexedLookups lookups, int shards) {
         Routing routing = routing(table, collection);
         FieldPath leading = FieldPath.of(table.key().fields().getFirst());
         Tally all = new Tally(shards);
@@ -105,10 +106,11 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
         for (Query query : queries) {
             Supplier<Target> targeter = () -> Targeter.of(routing, query.filter(), query.collation());
             // Building the reason for a broadcast is slow, so it is done once for each shape.
-            Target target =
+            Target byKey =
                     FilterBounds.of(query.filter(), leading, true).intervals().isAll()
                             ? broadcasts.computeIfAbsent(query.shape(), _ -> targeter.get())
                             : targeter.get();
+            Target target = lookups.narrow(query, byKey);
             all.add(query, target);
             shapes.computeIfAbsent(query.shape(), _ -> new Tally(shards)).add(query, target);
             if (query.write()) {

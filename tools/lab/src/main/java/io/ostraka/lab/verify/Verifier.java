@@ -17,6 +17,7 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Verification;
 import io.ostraka.lab.simulation.Growth;
+import io.ostraka.lab.simulation.IndexedLookups;
 import io.ostraka.lab.simulation.PinnedRange;
 import io.ostraka.lab.simulation.QueryRouting;
 import io.ostraka.query.filter.FilterPrinter;
@@ -195,7 +196,7 @@ public final class Verifier {
         QueryRouting.Tally measured = new QueryRouting.Tally(shards);
         List<Query> replayed = replay(measured);
         QueryRouting.Tally predicted = QueryRouting.of(
-                        growth.table(), analysis.data().collection(), replayed, shards)
+                        growth.table(), analysis.data().collection(), replayed, IndexedLookups.NONE, shards)
                 .all();
         List<Verification.Comparison> comparisons = new ArrayList<>();
         if (!replayed.isEmpty()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,29 @@ class ScriptTest {
                                 "--shards=2")
                         .out())
                 .contains("more requests than without sharding");
+    }
+
+    @Test
+    void existingGlobalIndexesTargetLookupsInTheRanking() throws IOException {
+        var _ = plan(
+                "{indexes: [{v: 2, name: 't', key: {t: 1}, global: true}]}",
+                "{find: 'c', filter: {t: {$date: 5}}}",
+                "ostraka",
+                "--shards=8");
+        for (String target : List.of("ostraka", "mongodb")) {
+            assertThat(LabRun.of(
+                                    "--collection=shop.c",
+                                    "--dump",
+                                    directory.resolve("c.bson"),
+                                    "--queries",
+                                    directory.resolve("app.log"),
+                                    "--shards=8",
+                                    "--key={_id: 'hashed'}",
+                                    "--target=" + target,
+                                    "--json")
+                            .out())
+                    .contains("a query reaches " + (target.equals("ostraka") ? "2.0" : "8.0") + " shards");
+        }
     }
 
     @Test
