@@ -186,6 +186,15 @@ class UndoDdlTest {
                         "finalizeReshardCollection shop.a",
                         "createIndexes shop.a ttl",
                         "dropIndexes shop.a ttl");
+        assertThat(ToolRun.succeeds(
+                        "restore",
+                        "--from",
+                        archive(),
+                        "--to",
+                        directory.resolve("retained"),
+                        "--before",
+                        ToolRun.time(start(list, "revertReshardCollection shop.a"))))
+                .doesNotContain("will resume");
         for (String command : List.of("createIndexes", "dropIndexes")) {
             boolean drop = command.equals("dropIndexes");
             Path target = directory.resolve(command);

@@ -2,6 +2,7 @@ package io.ostraka.backup.ddl;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import org.bson.BSONException;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,6 +42,12 @@ public final class CatalogRequests {
         } catch (BSONException | CommandException | IllegalArgumentException e) {
             return new BsonDocument(); // A mistaken manual edit must not prevent the restore that undoes it.
         }
+    }
+
+    /** Whether a coordinator has finished its resharding and now maintains the previous layout. */
+    public static boolean retainsLayout(BsonDocument coordinator) {
+        return coordinator.get("plan") instanceof BsonDocument plan
+                && new BsonString(ReshardPlan.Purpose.REVERT.word()).equals(plan.get("provenance"));
     }
 
     private static BsonDocument parse(BsonDocument collection) {

@@ -9,7 +9,6 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.Change;
 import io.ostraka.sharding.catalog.Changelog;
-import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,6 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
 
     private static final BsonString COORDINATORS = new BsonString("config." + CoordinatorDriver.COORDINATORS);
     private static final BsonString COLLECTIONS = new BsonString("config.collections");
-    private static final BsonString REVERT = new BsonString(ReshardPlan.Purpose.REVERT.word());
     private static final BsonString CHANGELOG = new BsonString("config." + Changelog.CHANGES);
 
     /** Reads the steps in one replica set's log. */
@@ -122,8 +120,8 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
             default -> Kind.ENDED;
         };
         BsonDocument body = document.toBson();
-        if (body.get("plan") instanceof BsonDocument plan && REVERT.equals(plan.get("provenance"))) {
-            kind = Kind.ENDED; // The resharding is over, and its coordinator now maintains the previous layout.
+        if (CatalogRequests.retainsLayout(body)) {
+            kind = Kind.ENDED;
         }
         body.keySet().retainAll(Set.of("to", "replaced", "request", "asked"));
         return Optional.of(new DdlStep(

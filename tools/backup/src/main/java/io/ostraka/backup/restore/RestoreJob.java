@@ -210,7 +210,9 @@ public final class RestoreJob {
                 undecided.add(part);
             }
             for (BsonDocument coordinator : StoredRows.all(view, COORDINATORS)) {
-                if (manifest.isSharded() && coordinator.get("_id") instanceof BsonDocument id) {
+                if (manifest.isSharded()
+                        && !CatalogRequests.retainsLayout(coordinator)
+                        && coordinator.get("_id") instanceof BsonDocument id) {
                     reporter.warn("The restored cluster will resume the DDL operation " + id.toJson()
                             + ". To exclude it, use --before.");
                 }
