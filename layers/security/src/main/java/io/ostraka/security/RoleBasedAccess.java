@@ -135,7 +135,7 @@ public final class RoleBasedAccess implements AccessControl {
             result = error.number();
             throw error;
         } finally {
-            audit.command(name, fields, sender.as(login.user()), result);
+            audit.command(command, fields, sender.as(login.user()), result);
         }
     }
 
@@ -206,7 +206,7 @@ public final class RoleBasedAccess implements AccessControl {
                     command.name(), String.valueOf(wrong.getMessage()));
         } catch (CommandException error) {
             if (error.code() == ErrorCode.UNAUTHORIZED) {
-                audit.denial(command.name(), fields, client.as(login.user()));
+                audit.denial(command, fields, client.as(login.user()));
             }
             throw error;
         }

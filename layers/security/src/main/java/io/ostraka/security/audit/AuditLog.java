@@ -63,6 +63,10 @@ public final class AuditLog {
     private static final Set<String> CONTROLS =
             Set.of("balancerStart", "balancerStop", "planCacheClearFilters", "planCacheSetFilter");
 
+    /** Commands that take a full namespace, although their privilege is not declared on it. */
+    private static final Set<String> NAMESPACE_COMMANDS =
+            Set.of("cleanupOrphaned", "renameCollection", "untrackUnshardedCollection", "updateZoneKeyRange");
+
     /** Event types that MongoDB does not name after the command. */
     private static final Map<String, String> TYPES = Map.of(
             "create",
@@ -125,8 +129,9 @@ public final class AuditLog {
     }
 
     /** Records a command that {@link #covers} selects, with its error code or 0. */
-    public void command(String name, Fields fields, Client client, int result) {
-        BsonDocument details = describe(name, fields);
+    public void command(Command<?> command, Fields fields, Client client, int result) {
+        String name = command.name();
+        BsonDocument details = describe(command, fields);
         if (!DATA_WRITES.contains(name) && !name.equals("applyOps")) {
             addArguments(details, Secrets.redact(name, fields.body()), result == 0);
         }
@@ -151,15 +156,23 @@ public final class AuditLog {
         details.put("args", arguments);
     }
 
-    public void denial(String name, Fields fields, Client client) {
-        record("authCheck", client, describe(name, fields), ErrorCode.UNAUTHORIZED.number());
+    public void denial(Command<?> command, Fields fields, Client client) {
+        record("authCheck", client, describe(command, fields), ErrorCode.UNAUTHORIZED.number());
     }
 
-    private static BsonDocument describe(String name, Fields fields) {
-        String target =
-                fields.own() instanceof BsonString own && own.getValue().length() <= 255 ? "." + own.getValue() : "";
-        return new BsonDocument("command", new BsonString(name))
-                .append("ns", new BsonString(fields.database() + target));
+    private static BsonDocument describe(Command<?> command, Fields fields) {
+        return new BsonDocument("command", new BsonString(command.name()))
+                .append("ns", new BsonString(namespace(command, fields)));
+    }
+
+    private static String namespace(Command<?> command, Fields fields) {
+        if (!(fields.own() instanceof BsonString own) || own.getValue().length() > 255) {
+            return fields.database();
+        }
+        boolean qualified = command.needs().scope() == CommandRequirements.Scope.NAMED_COLLECTION
+                || command.needs().scope() == CommandRequirements.Scope.NAMED_DATABASE
+                || NAMESPACE_COMMANDS.contains(command.name());
+        return qualified ? own.getValue() : fields.database() + "." + own.getValue();
     }
 
     public void record(String type, Client client, BsonDocument details, int result) {

@@ -292,6 +292,16 @@ class VisibilityTest {
     }
 
     @Test
+    void theAuditLogNamesTheTargetOfAnAdminCommand() throws IOException {
+        Server router = SERVERS.getLast();
+        assertThat(events(router, "{enableSharding: 'd', $db: 'admin'}")).contains("enableSharding d");
+        assertThat(events(router, "{shardCollection: 'd.named', key: {_id: 1}, $db: 'admin'}"))
+                .contains("shardCollection d.named");
+        assertThat(events(router, "{renameCollection: 'd.named', to: 'd.renamed', $db: 'admin'}"))
+                .contains("renameCollection d.named");
+    }
+
+    @Test
     void theAuditLogRecordsBalancerChanges() throws IOException {
         for (String command : List.of("balancerStart", "balancerStop")) {
             assertThat(events(SERVERS.getLast(), "{" + command + ": 1, $db: 'admin'}"))
