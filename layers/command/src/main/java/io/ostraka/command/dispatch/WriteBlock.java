@@ -24,7 +24,23 @@ public final class WriteBlock {
     public static final String BYPASSING_APPLICATION = "ostraka sync";
 
     /** Commands on {@code admin} that write to user databases. */
-    private static final Set<String> CROSS_DATABASE = Set.of("bulkWrite", "renameCollection");
+    private static final Set<String> CROSS_DATABASE = Set.of(
+            "applyOps",
+            "bulkWrite",
+            "moveCollection",
+            "refineCollectionShardKey",
+            "renameCollection",
+            "reshardCollection",
+            "revertReshardCollection",
+            "setShardKey",
+            "shardCollection",
+            "unshardCollection");
+
+    /** The actions of commands that write only to {@code admin}, on whichever database they run. */
+    private static final Set<String> USER_MANAGEMENT =
+            Set.of("changePassword", "createRole", "createUser", "dropRole", "dropUser", "grantRole", "revokeRole");
+
+    private static final String ANY_USER_DATABASE = "";
 
     private static final Set<String> DOCUMENT_WRITES =
             Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
@@ -53,16 +69,18 @@ public final class WriteBlock {
         }
         if (CROSS_DATABASE.contains(command.name())) {
             rules.awaitWriteBlockState(operation);
-            check(rules, "", operation.client());
+            check(rules, ANY_USER_DATABASE, operation.client());
         } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
-                && !command.needs().isClusterWide()) {
+                && !command.needs().isClusterWide()
+                && !USER_MANAGEMENT.contains(command.needs().action())) {
             if (!SYSTEM_DATABASES.contains(operation.database())) {
                 rules.awaitWriteBlockState(operation);
             }
             check(rules, operation.database(), operation.client());
         } else if (command.name().equals("aggregate") && endsByWriting(operation.request())) {
             rules.awaitWriteBlockState(operation);
-            rules.checkWrite(operation.database());
+            // A pipeline on a system database can write to a user database.
+            rules.checkWrite(ANY_USER_DATABASE);
         }
     }
 

@@ -33,6 +33,12 @@ class ClusterRulesTest {
                     .isInstanceOfSatisfying(
                             MongoCommandException.class,
                             refused -> assertThat(refused.getErrorCode()).isEqualTo(371));
+            for (String write : List.of(
+                    "{aggregate: 1, pipeline: [{$documents: [{}]}, {$merge: {into: {db: 'cluster_rules', coll: 'things'}}}], cursor: {}}",
+                    "{shardCollection: 'cluster_rules.others', key: {a: 1}}",
+                    "{reshardCollection: 'cluster_rules.things', key: {a: 1}}")) {
+                assertThatThrownBy(() -> admin(client, write), "%s", write).hasMessageContaining("UserWritesBlocked");
+            }
             assertThat(things.find()).hasSize(1);
         } finally {
             admin(client, "{setUserWriteBlockMode: 1, global: false}");

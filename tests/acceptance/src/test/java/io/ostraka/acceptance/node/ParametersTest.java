@@ -182,6 +182,13 @@ class ParametersTest {
         }
         fails(() -> admin("{renameCollection: 'set.things', to: 'set.others'}"), 371);
         fails(() -> admin("{bulkWrite: 1, ops: [{insert: 0, document: {_id: 3}}], nsInfo: [{ns: 'set.things'}]}"), 371);
+        fails(() -> admin("{applyOps: [{op: 'i', ns: 'set.things', o: {_id: 4}}]}"), 371);
+        fails(
+                () -> admin(
+                        "{aggregate: 1, pipeline: [{$documents: [{}]}, {$out: {db: 'set', coll: 'things'}}], cursor: {}}"),
+                371);
+        client.getDatabase("set").runCommand(Document.parse("{createRole: 'clerk', privileges: [], roles: []}"));
+        client.getDatabase("set").runCommand(Document.parse("{dropRole: 'clerk'}"));
         assertThat(things.find()).containsExactly(new Document("_id", 1));
         admin("{setUserWriteBlockMode: 1, global: false}");
         things.insertOne(new Document("_id", 2));
