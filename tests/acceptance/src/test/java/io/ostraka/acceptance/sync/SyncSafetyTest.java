@@ -234,6 +234,34 @@ class SyncSafetyTest {
     }
 
     @Test
+    void theOldSideKeepsItsShardKeyIndexAndNamesAMissingZone(@TempDir Path directory) throws IOException {
+        source.run(
+                "{createIndexes: 'lines', indexes: [{key: {a: 1, b: 1}, name: 'ab'}]}",
+                "{insert: 'lines', documents: [{a: 1}]}");
+        source.admin("{shardCollection: 'shop.lines', key: {a: 1}}");
+        copy(
+                "--plan",
+                Files.writeString(
+                                directory.resolve("plan.json"),
+                                "{collections: [{namespace: 'shop.lines', shard: true, key: {c: 1}}]}")
+                        .toString());
+        try (SyncProcess reverse = source.start("cutover", target, "--reverse")) {
+            reverse.awaitFollowing();
+        }
+        target.run("{dropIndexes: 'lines', index: 'ab'}");
+        target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
+        target.admin("{updateZoneKeyRange: 'shop.zoned', min: {a: 0}, max: {a: 9}, zone: 'EU'}");
+        target.admin("{shardCollection: 'shop.zoned', key: {a: 1}}");
+        assertThat(source.start("cutover", target, "--reverse").exitsWith(1))
+                .contains("shop.zoned uses the zone 'EU'", "addShardToZone");
+        source.admin("{addShardToZone: 'shard1', zone: 'EU'}");
+        target.start("cutover", source).exitsWith(0);
+        assertThat(source.collection("lines").listIndexes())
+                .extracting(index -> index.get("name"))
+                .containsExactlyInAnyOrder("_id_", "ab", "c_1");
+    }
+
+    @Test
     void colocationSurvivesReplacingItsFirstCollection(@TempDir Path directory) throws IOException {
         source.run("{create: 'orders'}", "{create: 'lines'}");
         copy("--plan", Files.writeString(directory.resolve("plan.json"), """

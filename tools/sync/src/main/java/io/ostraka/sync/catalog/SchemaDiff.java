@@ -82,11 +82,21 @@ public record SchemaDiff(Definition wanted, Definition actual) {
                 .toList();
     }
 
+    /** Omits the last index that supports the target's shard key, which can differ from the source's. */
     List<BsonDocument> extraIndexes() {
-        return actual.indexes().stream()
-                .filter(index -> !isImplicit(index)
-                        && wanted.indexes().stream().noneMatch(each -> Indexes.compatible(each, index)))
+        List<BsonDocument> extra = new ArrayList<>(actual.indexes());
+        extra.removeIf(index ->
+                isImplicit(index) || wanted.indexes().stream().anyMatch(each -> Indexes.compatible(each, index)));
+        List<BsonDocument> supporting = actual.indexes().stream()
+                .filter(index -> canSupportKey(index) && actual.placement().isPrefixOf(index))
                 .toList();
+        if (extra.containsAll(supporting) && !Indexes.sameKey(actual.placement().key(), doc("_id", 1))) {
+            supporting.stream()
+                    .filter(index -> !Bsons.flag(index, "unique") && !index.containsKey(Indexes.TTL))
+                    .findFirst()
+                    .ifPresent(extra::remove);
+        }
+        return extra;
     }
 
     /** Describes each difference. */
@@ -115,11 +125,15 @@ public record SchemaDiff(Definition wanted, Definition actual) {
     /** Whether the server needs the index, for the shard key or for the expiry of a time series. */
     private boolean isImplicit(BsonDocument index) {
         BsonDocument key = index.getDocument("key");
-        return Stream.of("collation", "partialFilterExpression", "sparse").noneMatch(index::containsKey)
+        return canSupportKey(index)
                 && (Indexes.sameKey(key, actual.placement().key())
                         || (actual.isTimeSeries()
                                 && Indexes.sameKey(
                                         key, doc(text(actual.options().getDocument("timeseries"), "timeField"), 1))));
+    }
+
+    private static boolean canSupportKey(BsonDocument index) {
+        return Stream.of("collation", "partialFilterExpression", "sparse").noneMatch(index::containsKey);
     }
 
     private static BsonValue option(Definition definition, String name) {

@@ -94,6 +94,14 @@ public record Access(Endpoint side, boolean loggedIn, List<BsonDocument> privile
                 report);
     }
 
+    /** Warns of the writes that a blocked MongoDB cluster accepts from any user. The tool cannot stop them. */
+    public void checkShardedWriteBlock(Findings findings) {
+        if (side.isSharded() && !side.isOstraka()) {
+            findings.warning(
+                    "MongoDB's write block does not stop updateOne, replaceOne, deleteOne or findAndModify without the shard key. Stop the application's writes before the cutover, because later ones on the source are lost.");
+        }
+    }
+
     private static void require(String activity, String roles, Stream<String> missing, Consumer<String> report) {
         String actions = missing.distinct().collect(Collectors.joining(", "));
         if (!actions.isEmpty()) {

@@ -14,7 +14,6 @@ import io.ostraka.sync.state.StateStore;
 import io.ostraka.sync.transfer.Sides;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,6 +35,7 @@ public record Preflight(Sides sides, Findings findings) {
             findings.warning(
                     "MongoDB's write block does not stop users with the 'root' or 'restore' role. The application must not use them.");
         }
+        source.checkShardedWriteBlock(findings);
         Access.of(sides.target()).checkWriting("target", wanted.keySet(), allowWritable, findings);
         if (new StateStore(sides.source())
                 .job()
@@ -45,10 +45,7 @@ public record Preflight(Sides sides, Findings findings) {
         }
         checkNamespaces(wanted);
         checkPlan(scope, wanted);
-        Set<String> zones = sides.target().shards().stream()
-                .flatMap(shard -> strings(shard, "tags").stream())
-                .collect(Collectors.toSet());
-        wanted.values().forEach(each -> checkCollection(each, zones));
+        wanted.values().forEach(this::checkCollection);
         new CapacityCheck(sides, findings).run(wanted.values());
         return wanted;
     }
@@ -90,7 +87,7 @@ public record Preflight(Sides sides, Findings findings) {
         }
     }
 
-    private void checkCollection(Definition wanted, Set<String> zones) {
+    private void checkCollection(Definition wanted) {
         String namespace = wanted.namespace();
         Placement placement = wanted.placement();
         if (wanted.isCopiedAtCutover()) {
@@ -106,10 +103,8 @@ public record Preflight(Sides sides, Findings findings) {
             findings.error("The zones of the time series " + namespace
                     + " cannot be copied to MongoDB. Give it a --plan without zones.");
         }
-        placement.zones().stream()
-                .map(zone -> text(zone, "zone"))
-                .distinct()
-                .filter(zone -> !zones.contains(zone))
+        placement
+                .missingZones(sides.target())
                 .forEach(zone -> findings.error(namespace + " uses the zone '" + zone
                         + "', which no shard of the target has. Run sh.addShardToZone() there."));
         strings(placement.fields(), "extensions")

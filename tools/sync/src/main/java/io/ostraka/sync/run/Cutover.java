@@ -58,6 +58,7 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
         Set<String> namespaces = sides.store().collections().keySet();
         Access source = Access.of(sides.source());
         source.checkCutover(findings::error);
+        source.checkShardedWriteBlock(findings);
         if (reverse) {
             source.checkWriting("source", namespaces, allowWritable, findings);
             Access target = Access.of(sides.target());

@@ -70,7 +70,7 @@ final class Drain implements AutoCloseable {
                 .ifPresent(namespace -> {
                     throw new SyncException(
                             namespace
-                                    + " was written after the source was blocked. Stop the clients that bypass the block, such as MongoDB users with the 'root' or 'restore' role.");
+                                    + " was written after the source was blocked. Stop the clients that bypass the block, such as MongoDB users with the 'root' or 'restore' role, and writes without the shard key on a sharded MongoDB.");
                 });
         while (!follower.position().isAfter(end)) {
             step.run();
@@ -125,7 +125,7 @@ final class Drain implements AutoCloseable {
         if (verifier.differences() > 0) {
             requireEmptyQueue();
             throw new SyncException(
-                    "The target differs from the source. 'ostraka sync verify --repair' has differing documents copied again.");
+                    "The target differs from the source. 'ostraka sync verify --repair' has differing documents copied again. If an index change was postponed, undo it on the source.");
         }
     }
 
