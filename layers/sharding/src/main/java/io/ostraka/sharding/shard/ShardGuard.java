@@ -251,6 +251,9 @@ public final class ShardGuard implements PlacementGuard {
     private void checkVersion(Operation operation, Namespace namespace, PlacementVersion received) {
         PlacementVersion mine = awaitDecided(operation, namespace);
         if (!received.agreesWith(mine) && mayBeNewer(received, mine)) {
+            if (!parts().isPrimary().getAsBoolean()) {
+                rejectStaleRouter(operation, namespace, received);
+            }
             parts().refresher().refresh(namespace, operation);
             mine = awaitDecided(operation, namespace);
         }
@@ -328,6 +331,20 @@ public final class ShardGuard implements PlacementGuard {
                 () -> ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
                         "Cannot read %s: this secondary may not have replicated its move to this shard yet",
                         namespace));
+    }
+
+    /** On a secondary a refresh fails because it writes, and a stale router would only resend the request to another member. */
+    private void rejectStaleRouter(Operation operation, Namespace namespace, PlacementVersion received) {
+        BsonDocument reply =
+                parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
+        PlacementVersion current = KnownPlacement.of(namespace, reply, Optional.empty())
+                .table()
+                .map(table ->
+                        table.versionOf(parts().identity().get().orElseThrow().shard()))
+                .orElse(PlacementVersion.UNTRACKED);
+        if (!received.agreesWith(current)) {
+            throw stale(namespace, received, current);
+        }
     }
 
     /** Whether the sender may know more than this shard. */

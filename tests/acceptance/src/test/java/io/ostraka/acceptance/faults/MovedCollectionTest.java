@@ -69,6 +69,37 @@ class MovedCollectionTest {
 
     @Test
     @Tag("long")
+    void aRouterThatReadsOnlySecondariesLearnsOfPlacementChanges(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 2);
+            cluster.shard("b", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient other = MongoClients.create("mongodb://" + cluster.startRouter());
+                    ClientSession session = other.startSession()) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'a'}");
+                MongoDatabase stale = other.getDatabase("d").withReadPreference(ReadPreference.secondary());
+                Runnable awaitSecondary = () -> {
+                    stale.getCollection("marks").insertOne(session, new Document());
+                    assertThat(stale.getCollection("marks").find(session)).isNotEmpty();
+                };
+                for (String name : List.of("moved", "dropped")) {
+                    stale.getCollection(name).insertOne(FIRST);
+                    admin.run("{shardCollection: 'd." + name + "', key: {_id: 1}}");
+                    awaitSecondary.run();
+                    assertThat(stale.getCollection(name).find()).containsExactly(FIRST);
+                }
+                admin.run("{moveChunk: 'd.moved', find: {_id: 1}, to: 'b'}");
+                client.getDatabase("d").getCollection("dropped").drop();
+                awaitSecondary.run();
+                assertThat(stale.getCollection("moved").find()).containsExactly(FIRST);
+                assertThat(stale.getCollection("dropped").find()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
     void secondariesDetectPlacementChangesAfterAnEarlierCheck(@TempDir Path directory) {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
             cluster.shard("a", 3);
