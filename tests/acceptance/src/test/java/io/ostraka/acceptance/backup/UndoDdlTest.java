@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,7 @@ class UndoDdlTest {
     }
 
     @Test
+    @Tag("long")
     void globalIndexesAndRevertsAreListedFromTheirFirstWrite() throws IOException {
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(1);
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
