@@ -35,6 +35,11 @@ final class CutoverCommand extends PairCommand {
     @Option(names = "--allow-writable-target", description = ALLOW_WRITABLE)
     boolean allowWritable;
 
+    @Option(
+            names = "--writes-stopped",
+            description = "Confirm that the writes which a sharded MongoDB cannot block have been stopped.")
+    boolean writesStopped;
+
     @Override
     PaceOptions pace() {
         return pace;
@@ -48,7 +53,8 @@ final class CutoverCommand extends PairCommand {
         if (allowWritable && !reverse) {
             throw new SyncException("In a cutover, --allow-writable-target needs --reverse.");
         }
-        new Cutover(sides, reverse, users, allowWritable, Duration.ofSeconds(maxBlockSeconds)).run(scope);
+        new Cutover(sides, reverse, users, allowWritable, writesStopped, Duration.ofSeconds(maxBlockSeconds))
+                .run(scope);
         if (reverse) {
             sides.output()
                     .result("Source and target have swapped roles. To go back, cut over with --from and --to swapped.");

@@ -27,7 +27,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** Moves writes from the source to the target. Repeating it continues from the stored {@link Phase}. */
 @NullMarked
-public record Cutover(Sides sides, boolean reverse, boolean users, boolean allowWritable, Duration maxBlock) {
+public record Cutover(
+        Sides sides, boolean reverse, boolean users, boolean allowWritable, boolean writesStopped, Duration maxBlock) {
     /** Returns when the target accepts writes. */
     public void run(Scope given) {
         sides.job(given);
@@ -44,6 +45,7 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
             } else {
                 new SyncRun(sides).restoreBlocks(job, lease);
                 sides.workers().retryStep(this::checkAccess);
+                sides.workers().retryStep(this::checkBlockSuffices);
                 long blockedNanos = drain(job, lease);
                 complete(lease);
                 sides.output()
@@ -68,11 +70,21 @@ public record Cutover(Sides sides, boolean reverse, boolean users, boolean allow
         findings.requireNoErrors();
     }
 
+    private void checkBlockSuffices() {
+        String namespace = sides.store().note(StateStore.UNBLOCKABLE_NOTE);
+        if (!namespace.isEmpty() && !writesStopped) {
+            throw new SyncException(
+                    "The application writes to " + namespace
+                            + " without the shard key, which MongoDB's write block does not stop. Stop the application's writes, and repeat the cutover with --writes-stopped.");
+        }
+    }
+
     /** Leaves the source blocked and equal to the target, or else open. Returns when the block began. */
     private long drain(Job job, Lease lease) {
         try (Drain drain = new Drain(sides, job, lease);
                 ExecutorService thread = Executors.newSingleThreadExecutor()) {
             sides.workers().retryStep(drain::prepare);
+            sides.workers().retryStep(this::checkBlockSuffices);
             SourceBlock block = new SourceBlock(sides.source(), lease.owner());
             sides.workers().retryStep(() -> {
                 lease.check();

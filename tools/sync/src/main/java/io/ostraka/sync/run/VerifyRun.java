@@ -33,6 +33,10 @@ public record VerifyRun(Sides sides, boolean repair) {
         if (following && job.orElseThrow().position().token().isEmpty()) {
             throw new SyncException("The copy has not finished. Verify when the sync is following.");
         }
+        boolean late = !sides.source().isOstraka()
+                && job.filter(done -> done.phase().isDecided() && !done.reverses())
+                        .filter(done -> sides.workers().retry(new LateWrites(sides, done)::report))
+                        .isPresent();
         if (sides.store().beginVerification(sides.source().identity() + " " + following)) {
             sides.output().result("Resuming an interrupted verification.");
         }
@@ -43,7 +47,7 @@ public record VerifyRun(Sides sides, boolean repair) {
                 .result("Compared " + verifier.compared() + " documents. "
                         + (equal ? "No differences." : "Differences: " + verifier.differences() + ".")
                         + (repair && !equal ? " The sync will copy these documents again." : ""));
-        return equal;
+        return equal && !late;
     }
 
     private Verifier compare(Scope scope, boolean following) {

@@ -19,6 +19,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record StateStore(Endpoint side) {
     public static final String PREFIX = "admin.ostraka_sync";
+
+    /** The note that names a collection with writes that the source's write block would not stop. */
+    public static final String UNBLOCKABLE_NOTE = "unblockable";
+
     private static final String COLLECTIONS = PREFIX + "_collections";
 
     public Optional<Job> job() {

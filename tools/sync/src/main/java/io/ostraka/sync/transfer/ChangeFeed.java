@@ -37,8 +37,21 @@ public final class ChangeFeed implements AutoCloseable {
         this.scope = scope;
         position = start;
         ChangeStreamIterable<Document> stream = source.client()
-                .watch(List.of(
-                        doc("$project", doc("operationType", 1, "clusterTime", 1, "ns", 1, "to", 1, "documentKey", 1))))
+                .watch(List.of(doc(
+                        "$project",
+                        doc(
+                                "operationType",
+                                1,
+                                "clusterTime",
+                                1,
+                                "ns",
+                                1,
+                                "to",
+                                1,
+                                "documentKey",
+                                1,
+                                "lsid.txnUUID",
+                                1))))
                 .showExpandedEvents(true)
                 .batchSize(BATCH_SIZE)
                 .maxAwaitTime(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);

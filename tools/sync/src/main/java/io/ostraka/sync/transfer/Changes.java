@@ -35,6 +35,7 @@ public final class Changes {
     private final Set<String> altered = new HashSet<>();
     private final Map<String, BsonTimestamp> lastWrite = new HashMap<>();
     private final Map<String, BsonTimestamp> lastDelete = new HashMap<>();
+    private Optional<String> internalTransaction = Optional.empty();
     private long bytes;
     private int count;
 
@@ -62,6 +63,9 @@ public final class Changes {
             case "insert", "update", "replace", "delete" -> {
                 LinkedHashMap<DocumentId, Boolean> ids = touched.computeIfAbsent(namespace, _ -> new LinkedHashMap<>());
                 DocumentId id = DocumentId.of(event.getDocument("documentKey"));
+                if (event.get("lsid") instanceof BsonDocument session && session.containsKey("txnUUID")) {
+                    internalTransaction = Optional.of(namespace);
+                }
                 if (type.equals("insert")) {
                     ids.putLast(id, true);
                 } else {
@@ -85,7 +89,12 @@ public final class Changes {
         return !altered.isEmpty() || !replaced.isEmpty();
     }
 
-    Set<String> written() {
+    /** Returns a namespace written by an internal transaction, in which mongos runs a write without the shard key. */
+    Optional<String> writtenInternally() {
+        return internalTransaction;
+    }
+
+    public Set<String> written() {
         return touched.keySet();
     }
 

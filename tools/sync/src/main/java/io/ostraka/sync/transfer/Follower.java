@@ -8,6 +8,7 @@ import io.ostraka.sync.state.Job;
 import io.ostraka.sync.state.Lease;
 import io.ostraka.sync.state.Position;
 import io.ostraka.sync.state.RetryQueue;
+import io.ostraka.sync.state.StateStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ public final class Follower implements AutoCloseable {
     private long catalogDueNanos;
     private long retriesDueNanos;
     private long applied;
+    private boolean bypassRecorded;
 
     /** Creates a follower that runs {@code guard} before each write. */
     public Follower(Sides sides, Job job, Lease lease, Runnable guard) {
@@ -85,6 +87,12 @@ public final class Follower implements AutoCloseable {
             catalogDueNanos = Clock.SYSTEM.nanos() + CATALOG_INTERVAL.toNanos();
         }
         refresh(changes, reconciler);
+        if (!bypassRecorded && sides.source().isSharded() && !sides.source().isOstraka()) {
+            changes.writtenInternally().ifPresent(namespace -> {
+                sides.store().setNote(StateStore.UNBLOCKABLE_NOTE, namespace);
+                bypassRecorded = true;
+            });
+        }
         long start = Clock.SYSTEM.nanos();
         if (start - retriesDueNanos >= 0) {
             retryQueued(reconciler);
