@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suspends the election timer of a member that is losing or has lost its vote. Ratis would close it at its next election
- * timeout, even if it remains a member or an interrupted removal still needs its vote. Thread-safe.
+ * Suspends the election timer of a member that has no vote in its own newest configuration. Ratis would close it at its next
+ * election timeout, even if it remains a member or an interrupted addition or removal needs its vote. Thread-safe.
  */
 @NullMarked
 final class DemotionGuard {
@@ -42,7 +42,6 @@ final class DemotionGuard {
     }
 
     private static boolean isDemoted(RaftServer.Division division) {
-        return division.getInfo().isFollower()
-                && (isNonVoter(division, division.getId()) || JointConfiguration.isLosingVote(division));
+        return division.getInfo().isFollower() && !JointConfiguration.isVoter(division, division.getId());
     }
 }

@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import java.io.IOException;
 import java.util.Collection;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -18,10 +19,18 @@ final class JointConfiguration {
         return contains(division.getRaftConf().getCurrentPeers(), member);
     }
 
-    /** Whether this member is only an old voter. A removed one stays so, because it is not sent the end of the change. */
-    static boolean isLosingVote(RaftServer.Division division) {
-        return contains(division.getRaftConf().getPreviousPeers(), division.getId())
-                && !isVoter(division, division.getId());
+    /** Whether a member is in the old or the new configuration, with or without a vote. */
+    static boolean isMember(RaftServer.Division division, RaftPeerId member) {
+        return division.getRaftConf().getPeer(member, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    }
+
+    /** Whether this member is only in the old configuration. A removed one stays so, because it is not sent the end of the change. */
+    static boolean isLeaving(RaftServer.Division division) {
+        var configuration = division.getRaftConf();
+        RaftPeerId self = division.getId();
+        return configuration.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null
+                && !contains(configuration.getCurrentPeers(), self)
+                && !contains(configuration.getCurrentPeers(RaftPeerRole.LISTENER), self);
     }
 
     /** Lets a new voter stand for election, since it may have the longest log. Ratis would wait for a leader to finish the change. */

@@ -192,6 +192,7 @@ final class PipelinedAppender implements LogAppender {
      */
     @Override
     public FollowerInfo getFollower() {
+        finishInitialSync();
         long grace = refused && context.election().isAdaptive()
                 ? 0
                 : context.election().millis(delay) - context.times().electionMin();
@@ -199,6 +200,17 @@ final class PipelinedAppender implements LogAppender {
             follower.updateLastRpcResponseTime();
         }
         return follower;
+    }
+
+    /**
+     * Ratis never ends the initial sync of a non-voter. Later additions would wait for that member, and a failed one would stop
+     * replication to it.
+     */
+    private void finishInitialSync() {
+        if (getLeaderState().isFollowerBootstrapping(follower)
+                && JointConfiguration.isMember(getServer(), follower.getId())) {
+            RatisInternals.markCaughtUp(follower);
+        }
     }
 
     /** Requests an append even without new entries, which compares the logs and carries the commit index. */

@@ -582,9 +582,9 @@ public final class RaftGroup implements ReplicaGroup {
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
     }
 
-    /** Whether this voter's removal is in its log. It still votes, in case the removal was interrupted. */
+    /** Whether this member's removal is in its log. A voter still votes, in case the removal was interrupted. */
     public boolean isLeaving() {
-        return JointConfiguration.isLosingVote(division()) && !DemotionGuard.isNonVoter(division(), peerId);
+        return JointConfiguration.isLeaving(division());
     }
 
     public RaftControl control() {
@@ -596,7 +596,7 @@ public final class RaftGroup implements ReplicaGroup {
      * have caught up then. Fails if this member does not lead.
      */
     public CompletableFuture<Void> setMembers(List<RaftMember> members) {
-        return client.setMembers(members);
+        return client.setMembers(division().getRaftConf(), members);
     }
 
     /** Hands the leadership to another member that is caught up; to any, if none is named. */
@@ -629,8 +629,7 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Returns the metrics of Ratis, and the election timeout. */
     public BsonDocument metrics() {
-        return RaftMetrics.of(division().getMemberId().toString())
-                .append("electionTimeoutMillis", new BsonInt64(election.millis()));
+        return RaftMetrics.of(division()).append("electionTimeoutMillis", new BsonInt64(election.millis()));
     }
 
     public RaftFiles files() {

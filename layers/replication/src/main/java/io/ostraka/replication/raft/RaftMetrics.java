@@ -1,7 +1,9 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.time.Clock;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +15,9 @@ import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.RatisMetrics;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -72,9 +76,13 @@ public final class RaftMetrics extends MetricRegistries {
     }
 
     /** Returns the metrics of one member, by their kind and name. */
-    static BsonDocument of(String memberId) {
+    static BsonDocument of(RaftServer.Division division) {
+        String memberId = division.getMemberId().toString();
+        List<RatisMetricRegistry> sources = new ArrayList<>(global().getMetricRegistries());
+        // Ratis unregisters the server's metrics when a leader steps down, but keeps updating them.
+        sources.add(((RatisMetrics) division.getRaftServerMetrics()).getRegistry());
         BsonDocument all = new BsonDocument();
-        for (RatisMetricRegistry each : global().getMetricRegistries()) {
+        for (RatisMetricRegistry each : sources) {
             if (each instanceof Registry registry && registry.info.getPrefix().equals(memberId)) {
                 registry.addTo(all);
             }

@@ -9,16 +9,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.JavaUtils;
@@ -64,7 +67,8 @@ final class RatisClient {
                 .build()));
     }
 
-    CompletableFuture<Void> setMembers(List<RaftMember> members) {
+    /** Fails if more than one voter changes, as with a list that is outdated. {@link JointConfiguration} relies on that. */
+    CompletableFuture<Void> setMembers(RaftConfiguration current, List<RaftMember> members) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setServersInNewConf(members.stream()
                         .filter(RaftMember::votes)
@@ -74,8 +78,17 @@ final class RatisClient {
                         .filter(member -> !member.votes())
                         .map(RaftMember::peer)
                         .toList())
-                .setMode(SetConfigurationRequest.Mode.SET_UNCONDITIONALLY)
+                .setServersInCurrentConf(List.copyOf(current.getCurrentPeers()))
+                .setListenersInCurrentConf(List.copyOf(current.getCurrentPeers(RaftPeerRole.LISTENER)))
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
+        List<RaftPeer> before = arguments.getServersInCurrentConf();
+        List<RaftPeer> after = arguments.getPeersInNewConf(RaftPeerRole.FOLLOWER);
+        long kept = after.stream().filter(before::contains).count(); // Peers compare by ID.
+        if (before.size() + after.size() - 2 * kept > 1) {
+            return CompletableFuture.failedFuture(
+                    new IOException("the change would add or remove more than one voter"));
+        }
         return call(id -> server.setConfigurationAsync(
                 new SetConfigurationRequest(client, server.getId(), group, id, arguments)));
     }

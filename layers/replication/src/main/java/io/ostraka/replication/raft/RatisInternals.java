@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.Allowed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
@@ -61,6 +63,15 @@ final class RatisInternals {
             call(RaftControl.read(call(division, "getState"), "configurationManager"), "setCurrentConf", configuration);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("This version of Ratis keeps configurations in another way", e);
+        }
+    }
+
+    /** Records on the leader that a follower has finished its initial sync. */
+    static void markCaughtUp(FollowerInfo follower) {
+        try {
+            call(follower, "catchUp");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

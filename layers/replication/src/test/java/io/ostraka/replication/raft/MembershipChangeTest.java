@@ -1,0 +1,140 @@
+package io.ostraka.replication.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.util.LifeCycle;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Checks the state that a change of members or leader leaves behind. */
+@Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
+class MembershipChangeTest extends RaftFixture {
+    private Node leader;
+    private Node second;
+    private Node third;
+
+    @BeforeEach
+    void startLeader() throws Exception {
+        times = RaftTimes.DEFAULT;
+        electionTimeout = 600_000;
+        leader = new Node(1);
+        second = new Node(2);
+        third = new Node(3);
+        leader.create(List.of(leader.member()));
+        third.create(List.of());
+        leader(List.of(leader));
+    }
+
+    @Test
+    void aStoppedNonVoterDoesNotBlockAnAddition() throws Exception {
+        addNonVoter();
+        second.stop();
+        until(() -> leader.group.control().silence().get(second.id) > 2 * times.electionMax());
+        for (int i = 0; i < 40; i++) {
+            write(leader, "missed");
+        }
+        setMembers(leader.member(), nonVoter(), third.member());
+    }
+
+    @Test
+    void aNonVoterKeepsReplicatingAfterAnotherMembersInitialSyncFails() throws Exception {
+        addNonVoter();
+        third.stop();
+        var _ = leader.group.setMembers(List.of(leader.member(), nonVoter(), third.member()));
+        until(() -> leader.group.control().interruptInitialSync());
+        write(leader, "after");
+        until(() -> second.state.texts().size() == 1);
+    }
+
+    @Test
+    void aRemovedVoterCanReturnAsANonVoterAndBePromoted() throws Exception {
+        addVoter();
+        setMembers(leader.member());
+        second.stop();
+        second.reopen();
+        setMembers(leader.member(), nonVoter());
+        setMembers(leader.member(), second.member());
+        until(second.group::isSettled);
+    }
+
+    @Test
+    void aNonVoterNoticesItsRemoval() throws Exception {
+        addNonVoter();
+        setMembers(leader.member(), nonVoter(), third.member());
+        third.stop(); // Keeps the change from ending before the non-voter receives it.
+        var _ = leader.group.setMembers(List.of(leader.member(), third.member()));
+        until(second.group::isLeaving);
+    }
+
+    @Test
+    void anAddedVoterSurvivesTheLeadersFailureBeforeItHasTheConfiguration() throws Exception {
+        addVoter();
+        intercept = (member, request) -> {
+            if (member.equals(third.id)
+                    && request[0] == RaftMessages.APPEND
+                    && AppendEntriesRequestProto.parseFrom(RaftMessages.body(request)).getEntriesList().stream()
+                            .anyMatch(entry -> entry.getConfigurationEntry().getPeersCount() == 3)) {
+                throw new IOException("connection reset");
+            }
+            return request;
+        };
+        setMembers(leader.member(), second.member(), third.member());
+        var info = third.group.division().getInfo();
+        until(() -> info.getLifeCycleState() == LifeCycle.State.RUNNING);
+        second.group.withhold(true);
+        leader.stop();
+        intercept = (_, request) -> request;
+        electionTimeout = 1;
+        until(() -> third.group.hasEnded()
+                || info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
+                        > 2 * times.electionMax());
+        second.group.withhold(false);
+        write(leader(List.of(second, third)), "after");
+    }
+
+    @Test
+    void aChangeOfTwoVotersIsRejected() throws Exception {
+        addVoter();
+        setMembers(leader.member(), second.member(), third.member());
+        assertThatThrownBy(() -> setMembers(leader.member())).hasMessageContaining("more than one voter");
+        assertThat(leader.group.members()).hasSize(3);
+    }
+
+    @Test
+    void aFormerLeaderKeepsItsServerMetrics() throws Exception {
+        addVoter();
+        until(second.group::isSettled);
+        leader.group
+                .transfer(Optional.of(second.id), TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        assertThat(leader.group.metrics().getDocument("counts")).containsKey("server_clientWriteRequest");
+    }
+
+    private void addVoter() throws Exception {
+        second.create(List.of());
+        setMembers(leader.member(), second.member());
+    }
+
+    private void addNonVoter() throws Exception {
+        second.create(List.of(leader.member(), nonVoter()));
+        setMembers(leader.member(), nonVoter());
+    }
+
+    private RaftMember nonVoter() {
+        return new RaftMember(second.id, second.id.toString(), 0, false);
+    }
+
+    private void setMembers(RaftMember... members) throws Exception {
+        leader.group.setMembers(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+}
