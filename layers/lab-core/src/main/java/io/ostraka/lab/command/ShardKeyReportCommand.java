@@ -11,6 +11,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.lab.analysis.Analysis;
+import io.ostraka.lab.input.ColocatedCollections;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.input.MultikeyIndexes;
@@ -149,17 +150,15 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     .stream()
                     .map(stored -> ShardKey.parse(stored.getDocument("key")))
                     .findFirst();
-            return new CollectionInfo(
-                    namespace,
-                    indexes,
-                    options,
-                    key,
-                    !all(
-                                    "config",
-                                    new Document("find", "tags")
-                                            .append("filter", new Document("ns", namespace.toString()))
-                                            .append("limit", 1))
-                            .isEmpty());
+            List<String> colocated = ColocatedCollections.of(
+                    namespace, filter -> all("config", new Document("find", "collections").append("filter", filter)));
+            Document names = new Document("$in", colocated.isEmpty() ? List.of(namespace.toString()) : colocated);
+            List<BsonDocument> zones = all(
+                    "config",
+                    new Document("find", "tags")
+                            .append("filter", new Document("ns", names))
+                            .append("limit", 1));
+            return new CollectionInfo(namespace, indexes, options, key, !zones.isEmpty(), colocated);
         }
 
         private Sample documents(CollectionInfo info, Diagnostics diagnostics) {

@@ -7,6 +7,7 @@ import io.ostraka.lab.model.Join;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.TransactionShape;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class DatabaseWorkload {
     private final Map<String, CollectionWorkload> workloads = new TreeMap<>();
     private final LogReader reader = new LogReader(this::accept);
     private final TransactionCollector transactions = new TransactionCollector();
+    private final Set<Join> sampledJoins = new HashSet<>();
     private long ignored;
 
     public DatabaseWorkload(String database, Set<String> collections) {
@@ -49,6 +51,7 @@ public final class DatabaseWorkload {
             for (JoinParser.ForeignRead read : JoinParser.parse(statement)) {
                 if (workloads.containsKey(read.collection())) {
                     workloads.get(read.collection()).add(read);
+                    read.query().join().filter(_ -> statement.isSampledJoin()).ifPresent(sampledJoins::add);
                 }
             }
         }
@@ -72,11 +75,12 @@ public final class DatabaseWorkload {
         return of(collection).total() + of(collection).inserts();
     }
 
-    /** Estimates how often each join reads a collection. */
+    /** Estimates how often each join reads a collection. Omits sampled joins, which do not show where they can run. */
     public Map<Join, Double> joins(String collection) {
         List<Query> queries = of(collection).queries();
         Map<Join, Double> counts = new LinkedHashMap<>();
         queries.forEach(query -> query.join()
+                .filter(join -> !sampledJoins.contains(join))
                 .ifPresent(join -> counts.merge(join, (double) of(collection).total() / queries.size(), Double::sum)));
         return counts;
     }

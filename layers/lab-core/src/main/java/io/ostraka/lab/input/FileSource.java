@@ -117,6 +117,6 @@ public final class FileSource {
                 .ifPresent(file -> diagnostics.note(
                         file + " lists no indexes and may be damaged. Name any unique indexes with --unique."));
 
-        return new CollectionInfo(namespace, indexes, options, Optional.empty(), false);
+        return new CollectionInfo(namespace, indexes, options, Optional.empty(), false, List.of());
     }
 }

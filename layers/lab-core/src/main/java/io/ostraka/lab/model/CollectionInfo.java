@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param indexes as {@code listIndexes} returns them; empty if unknown
  * @param options as {@code listCollections} returns them
+ * @param hasZones whether the collection or its colocation group has zone ranges
+ * @param colocated the sorted namespaces of its colocation group, including its own; empty if it has no group
  */
 @NullMarked
 public record CollectionInfo(
@@ -21,9 +23,10 @@ public record CollectionInfo(
         List<BsonDocument> indexes,
         BsonDocument options,
         Optional<ShardKey> currentKey,
-        boolean hasZones) {
+        boolean hasZones,
+        List<String> colocated) {
     public static CollectionInfo named(Namespace namespace) {
-        return new CollectionInfo(namespace, List.of(), new BsonDocument(), Optional.empty(), false);
+        return new CollectionInfo(namespace, List.of(), new BsonDocument(), Optional.empty(), false, List.of());
     }
 
     public Optional<RawDocument> collation() {
@@ -38,6 +41,19 @@ public record CollectionInfo(
 
     private static boolean isGlobal(BsonDocument index) {
         return isSet(index, "global") || index.isDocument("global");
+    }
+
+    /** Returns the ascending or descending index on exactly this field, which a plan would make global. */
+    public Optional<BsonDocument> indexOn(String field) {
+        return indexes.stream()
+                .filter(index -> index.getDocument("key").size() == 1
+                        && index.getDocument("key").isNumber(field))
+                .findFirst();
+    }
+
+    /** Returns whether adopting a key requires leaving a colocation group. */
+    public boolean leavesGroupFor(ShardKey key) {
+        return !colocated.isEmpty() && !isShardedBy(key) && !isRefinedBy(key);
     }
 
     public boolean isTimeSeries() {

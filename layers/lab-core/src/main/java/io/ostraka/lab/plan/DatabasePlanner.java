@@ -49,6 +49,7 @@ public final class DatabasePlanner {
     private final Map<String, String> unchanged;
     private final Map<String, Analysis> analyses = new TreeMap<>();
     private final Map<String, List<KeyChoice>> choices = new TreeMap<>();
+    private final Map<String, String> keptGroups = new TreeMap<>();
 
     private DatabasePlanner(
             DatabaseSample input, Scenario scenario, Optional<FieldPath> zoneField, ProgressListener progress) {
@@ -152,7 +153,7 @@ public final class DatabasePlanner {
                 new Analysis.Options(keys, generate, time.filter(field -> has(data, field)), Analysis.MAX_PARALLEL),
                 (_, done, total) -> progress.update("Simulating " + Formats.excerpt(name), done, total));
         Analysis analysis = run.apply(sharedKeys(name), true);
-        List<KeyChoice> options = KeyChoice.all(analysis, true);
+        List<KeyChoice> options = GlobalIndexPlanner.choices(analysis, true);
         if (isZoned(name)) {
             List<ShardKey> keys = options.stream()
                     .map(choice -> zoning.orElseThrow().prefix(choice.key()))
@@ -162,7 +163,7 @@ public final class DatabasePlanner {
                     .toList();
             analysis = run.apply(keys, false).withinZones();
             // A global index would store values outside their zone.
-            options = KeyChoice.all(analysis, false).stream()
+            options = GlobalIndexPlanner.choices(analysis, false).stream()
                     .filter(choice ->
                             keys.contains(choice.key()) && choice.globalUnique().isEmpty())
                     .toList();
@@ -170,6 +171,16 @@ public final class DatabasePlanner {
                 throw new LabException("--zone-by: " + Formats.excerpt(name) + " cannot be sharded by that field: "
                         + obstacle(analysis));
             }
+        } else if (scenario.target() == Product.OSTRAKA
+                && !data.collection().colocated().isEmpty()) {
+            // The workload may not show the joins and transactions for which the group exists.
+            boolean showsTransactions = !input.workload().transactions().isEmpty();
+            options = options.stream()
+                    .filter(choice -> data.collection().isShardedBy(choice.key()))
+                    .filter(choice ->
+                            showsTransactions || choice.lookupIndexes().isEmpty())
+                    .toList();
+            keptGroups.put(name, data.collection().colocated().getFirst());
         }
         if (options.isEmpty()) {
             unchanged.put(name, "no key is possible: " + obstacle(analysis) + "; --collection shows the choices");
@@ -210,6 +221,7 @@ public final class DatabasePlanner {
         JointChoice search = new JointChoice(
                 input.collections().stream().map(DatabasePlanner::name).collect(Collectors.toSet()),
                 choices,
+                keptGroups,
                 input.workload(),
                 scenario.shards());
         Map<String, JointChoice.Placement> placements = search.optimize(analyses.values().stream()
@@ -219,17 +231,18 @@ public final class DatabasePlanner {
                         && !data.collection().isTimeSeries())
                 .map(DatabasePlanner::name)
                 .collect(Collectors.toSet()));
-        Map<Integer, Namespace> leaders = new HashMap<>();
+        Map<String, Namespace> leaders = new HashMap<>();
         List<DatabasePlan.ShardedCollection> sharded = new ArrayList<>();
         for (Analysis analysis : analyses.values().stream()
-                .sorted(Comparator.comparingLong(each -> -each.scenario().bytes()))
+                .sorted(Comparator.comparing((Analysis each) -> !keptGroups.containsKey(name(each.data())))
+                        .thenComparingLong(each -> -each.scenario().bytes()))
                 .toList()) {
             Dataset data = analysis.data();
             JointChoice.Placement placement = Objects.requireNonNull(placements.get(name(data)));
             Optional<Namespace> leader = placement.group().isEmpty()
                     ? Optional.empty()
                     : Optional.ofNullable(leaders.putIfAbsent(
-                            placement.group().getAsInt(), data.collection().namespace()));
+                            placement.group().get(), data.collection().namespace()));
             sharded.add(new DatabasePlan.ShardedCollection(
                     analysis, placement.choice(), leader, isZoned(name(data)), operationShare(data)));
         }
@@ -248,6 +261,10 @@ public final class DatabasePlanner {
             notes.add("The input holds " + Formats.bytes((double) bytes) + ". The projection to "
                     + Formats.bytes((double) scenario.bytes())
                     + " (--size) assumes that collections and frequent values keep their share.");
+        }
+        if (!keptGroups.isEmpty()) {
+            notes.add(keptGroups.keySet().stream().map(Formats::name).collect(Collectors.joining(", "))
+                    + ": Colocated collections keep their keys and groups; --collection ranks other keys.");
         }
         Map<String, List<String>> collectionsByDoubt = new LinkedHashMap<>();
         analyses.forEach((name, analysis) -> analysis.doubts()

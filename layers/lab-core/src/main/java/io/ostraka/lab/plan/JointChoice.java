@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class JointChoice {
     /** A collection's key, and the colocation group that it belongs to. */
-    record Placement(KeyChoice choice, OptionalInt group) {}
+    record Placement(KeyChoice choice, Optional<String> group) {}
 
     private record Field(String collection, String name) {}
 
@@ -30,20 +30,31 @@ final class JointChoice {
     private static final double COLOCATION_COST = 1.01;
 
     private final Map<String, List<KeyChoice>> choices;
+    private final Map<String, String> keptGroups;
     private final DatabaseWorkload workload;
     private final Map<String, Map<Join, Double>> joins = new TreeMap<>();
     private final Map<TransactionShape, Long> transactions;
     private final int shards;
     private Map<String, Placement> current = new TreeMap<>();
 
-    /** Starts with each collection's own best key. Collections without choices stay unsharded. */
-    JointChoice(Set<String> collections, Map<String, List<KeyChoice>> choices, DatabaseWorkload workload, int shards) {
+    /**
+     * Starts with each collection's own best key. Collections without choices stay unsharded.
+     *
+     * @param keptGroups the existing group of each collection that must stay in it
+     */
+    JointChoice(
+            Set<String> collections,
+            Map<String, List<KeyChoice>> choices,
+            Map<String, String> keptGroups,
+            DatabaseWorkload workload,
+            int shards) {
+        this.keptGroups = keptGroups;
         this.choices = choices;
         this.workload = workload;
         this.shards = shards;
         transactions = workload.transactions();
         collections.forEach(name -> joins.put(name, workload.joins(name)));
-        choices.forEach((name, list) -> current.put(name, new Placement(list.getFirst(), OptionalInt.empty())));
+        choices.forEach((name, list) -> current.put(name, new Placement(list.getFirst(), keptGroup(name))));
     }
 
     /** Improves the placements until no step lowers the cost. Only the given collections may be colocated. */
@@ -53,16 +64,28 @@ final class JointChoice {
         do {
             before = cost(current);
             choices.forEach((name, list) -> list.forEach(
-                    choice -> adoptIfCheaper(with(current, name, new Placement(choice, OptionalInt.empty())))));
+                    choice -> adoptIfCheaper(with(current, name, new Placement(choice, keptGroup(name))))));
             for (int group = 0; group < related.size(); group++) {
                 List<Field> fields = related.get(group).stream()
                         .filter(field -> colocatable.contains(field.collection))
                         .toList();
-                adoptIfCheaper(colocate(fields, true, 2 * group));
-                adoptIfCheaper(colocate(fields, false, 2 * group + 1));
+                for (boolean hashed : List.of(true, false)) {
+                    String newGroup = group + (hashed ? " hashed" : " ranged");
+                    // A group never splits a shared value, so further key fields would not help.
+                    Predicate<KeyChoice> fits =
+                            choice -> choice.key().size() == 1 && choice.key().isHashed(0) == hashed;
+                    adoptIfCheaper(colocate(fields, fits, newGroup));
+                    // A global index that pays off alone can make the group's transactions span shards.
+                    adoptIfCheaper(colocate(
+                            fields, fits.and(choice -> choice.lookupIndexes().isEmpty()), newGroup));
+                }
             }
         } while (cost(current) < before);
         return current;
+    }
+
+    private Optional<String> keptGroup(String collection) {
+        return Optional.ofNullable(keptGroups.get(collection));
     }
 
     private void adoptIfCheaper(Map<String, Placement> trial) {
@@ -76,15 +99,20 @@ final class JointChoice {
     }
 
     /** Puts all collections in a group, and then takes out those that do better outside. */
-    private Map<String, Placement> colocate(List<Field> fields, boolean hashed, int group) {
-        Map<String, Placement> trial = new TreeMap<>(current);
-        // A group never splits a shared value, so further key fields would not help.
+    private Map<String, Placement> colocate(List<Field> fields, Predicate<KeyChoice> fits, String newGroup) {
+        Map<String, KeyChoice> members = new TreeMap<>();
         choices.forEach((name, list) -> list.stream()
-                .filter(choice -> choice.key().size() == 1
-                        && choice.key().isHashed(0) == hashed
-                        && fields.contains(new Field(name, choice.leadingField())))
+                .filter(fits)
+                .filter(choice -> fields.contains(new Field(name, choice.leadingField())))
                 .findFirst()
-                .ifPresent(choice -> trial.put(name, new Placement(choice, OptionalInt.of(group)))));
+                .ifPresent(choice -> members.put(name, choice)));
+        String group = members.keySet().stream()
+                .flatMap(name -> keptGroup(name).stream())
+                .findFirst()
+                .orElse(newGroup);
+        Map<String, Placement> trial = new TreeMap<>(current);
+        members.forEach((name, choice) ->
+                trial.put(name, new Placement(choice, Optional.of(keptGroups.getOrDefault(name, group)))));
         current.forEach((name, previous) -> {
             if (cost(with(trial, name, previous)) < cost(trial)) {
                 trial.put(name, previous);
@@ -142,7 +170,7 @@ final class JointChoice {
 
     DatabasePlan.Locality locality() {
         Map<String, Placement> separate = new TreeMap<>();
-        current.forEach((name, placement) -> separate.put(name, new Placement(placement.choice, OptionalInt.empty())));
+        current.forEach((name, placement) -> separate.put(name, new Placement(placement.choice, Optional.empty())));
         return new DatabasePlan.Locality(
                 new DatabasePlan.Count(
                         Math.round(joins.values().stream()
@@ -194,13 +222,12 @@ final class JointChoice {
         if (sharded.size() < shape.collections().size()) {
             return sharded.isEmpty();
         }
-        OptionalInt group = sharded.getFirst().group;
+        Optional<String> group = sharded.getFirst().group;
         return (sharded.size() == 1
                         || (group.isPresent() && sharded.stream().allMatch(each -> each.group.equals(group))))
                 && sharded.stream()
                         .map(Placement::choice)
-                        .allMatch(choice -> choice.globalUnique().isEmpty()
-                                && choice.lookupIndexes().isEmpty()
+                        .allMatch(choice -> !choice.hasGlobalIndexes()
                                 && (choice.key().isHashed(0) || !choice.key().hasHashed()))
                 && shape.sharesValue(name ->
                         Objects.requireNonNull(placements.get(name)).choice.leadingField());

@@ -9,6 +9,7 @@ import io.ostraka.lab.analysis.Broadcast;
 import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.analysis.Measures;
+import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
@@ -74,6 +75,9 @@ final class Advice {
                 + percent(measures.growth().latestInsertShare()) + " in the latest), where "
                 + percent(1.0 / analysis.scenario().shards()) + " would be even."
                 + (measures.values().jumboValues() == 0 ? " The sample shows no jumbo chunks." : ""));
+        if (analysis.data().collection().leavesGroupFor(best.key())) {
+            sentences.add(costOfLeavingGroup(analysis.data().collection()));
+        }
         sentences.add("Its costs: "
                 + Stream.concat(best.problems().stream(), best.costs().stream())
                         .distinct()
@@ -105,6 +109,15 @@ final class Advice {
                 .distinct()
                 .forEach(other -> sentences.add(comparison(best, other)));
         return sentences;
+    }
+
+    static String costOfLeavingGroup(CollectionInfo collection) {
+        return "Resharding ends the colocation with "
+                + collection.colocated().stream()
+                        .filter(name -> !name.equals(collection.namespace().toString()))
+                        .map(Formats::quote)
+                        .collect(Collectors.joining(", "))
+                + ". Their joins and transactions would then span shards, which the ranking does not count.";
     }
 
     private static String comparison(Candidate best, Candidate other) {

@@ -58,7 +58,7 @@ final class PlanScript {
                     .orElseThrow()
                     .zones()
                     .forEach(zone -> lines.add(commands.zoneRange(zone.min(key), zone.max(key), zone.name())));
-        } else {
+        } else if (info.colocated().isEmpty()) {
             commands.redistribute()
                     .ifPresent(command -> lines.addAll(List.of(
                             "if (copyExistingData && " + commands.handle() + ".estimatedDocumentCount() >= "

@@ -57,15 +57,24 @@ final class ShellCommands {
     /** Returns all steps for a collection that is planned alone. */
     List<String> adopt() {
         List<String> lines = new ArrayList<>(setKey());
-        if (collection.hasZones()) {
-            return collection.isShardedBy(candidate.key()) || collection.isRefinedBy(candidate.key())
-                    ? lines
-                    : Stream.concat(
-                                    Stream.of(
-                                            "The collection has zones. Choose their ranges under this key first; reshardCollection takes them as zones: [...]."),
-                                    lines.stream())
-                            .map(line -> "// " + line)
-                            .toList();
+        List<String> obstacles = new ArrayList<>();
+        if (collection.leavesGroupFor(candidate.key())) {
+            obstacles.add(Advice.costOfLeavingGroup(collection));
+            lines.addFirst(leaveGroup(collection.currentKey().orElseThrow()));
+        }
+        if (collection.hasZones()
+                && !collection.isShardedBy(candidate.key())
+                && !collection.isRefinedBy(candidate.key())) {
+            obstacles.add(
+                    "The collection has zones. Choose their ranges under this key first; reshardCollection takes them as zones: [...].");
+        }
+        if (!obstacles.isEmpty()) {
+            return Stream.concat(obstacles.stream(), lines.stream())
+                    .map(line -> "// " + line)
+                    .toList();
+        }
+        if (collection.hasZones() || !collection.colocated().isEmpty()) {
+            return lines;
         }
         redistribute()
                 .ifPresent(command -> lines.addAll(List.of(
@@ -119,11 +128,7 @@ final class ShellCommands {
 
     /** Creates a global index, or converts the ordinary one with that key. */
     String globalIndex(BsonDocument key) {
-        return makeGlobal(collection.indexes().stream()
-                .filter(index -> index.getDocument("key").keySet().equals(key.keySet())
-                        && index.getDocument("key").isNumber(key.getFirstKey()))
-                .findFirst()
-                .orElse(new BsonDocument("key", key)));
+        return makeGlobal(collection.indexOn(key.getFirstKey()).orElse(new BsonDocument("key", key)));
     }
 
     private String makeGlobal(BsonDocument index) {

@@ -17,17 +17,20 @@ import io.ostraka.router.target.Target;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
-/** Estimates the shards that queries reach through a collection's existing global indexes. Immutable. */
+/** Estimates the shards that queries reach through a collection's global indexes. Immutable. */
 @NullMarked
 public final class IndexedLookups {
     public static final IndexedLookups NONE = new IndexedLookups();
@@ -38,8 +41,29 @@ public final class IndexedLookups {
 
     /** Assigns each lookup to as many shards as hold its entries and documents, in rotation. */
     public static IndexedLookups of(Dataset data, Scenario scenario) {
+        return of(data.collection().globalIndexes(), data, scenario);
+    }
+
+    /** Returns the mean number of shards reached by each query shape that an index would mostly serve if it were global. */
+    public static Map<String, Double> shardsByShape(BsonDocument index, Dataset data, Scenario scenario) {
+        IndexedLookups lookups = of(List.of(index), data, scenario);
+        Map<String, Double> means = new HashMap<>();
+        data.queries().stream().collect(Collectors.groupingBy(Query::shape)).forEach((shape, queries) -> {
+            IntSummaryStatistics served = queries.stream()
+                    .flatMap(query -> Stream.ofNullable(lookups.targets.get(query)))
+                    .mapToInt(target -> target.shards().size())
+                    .summaryStatistics();
+            double unserved = (double) queries.size() - served.getCount();
+            if (unserved < served.getCount()) {
+                means.put(shape, (served.getSum() + unserved * scenario.shards()) / queries.size());
+            }
+        });
+        return means;
+    }
+
+    private static IndexedLookups of(List<BsonDocument> specs, Dataset data, Scenario scenario) {
         CollectionInfo collection = data.collection();
-        List<GlobalIndex> indexes = collection.globalIndexes().stream()
+        List<GlobalIndex> indexes = specs.stream()
                 .filter(spec -> !BsonBoolean.TRUE.equals(spec.get("hidden")))
                 .map(spec -> asReadable(spec, collection))
                 .toList();
@@ -69,7 +93,12 @@ public final class IndexedLookups {
 
     private static GlobalIndex asReadable(BsonDocument spec, CollectionInfo collection) {
         BsonDocument local = spec.clone();
-        local.remove("global");
+        local.keySet().retainAll(Set.of("key", "unique", "sparse", "partialFilterExpression", "collation"));
+        local.put("name", new BsonString("global"));
+        if (local.get("collation") instanceof BsonDocument collation) {
+            // listIndexes reports MongoDB's ICU version, not the one that built the entries.
+            collation.put("version", new BsonString(Collation.VERSION));
+        }
         return new GlobalIndex("", RawDocument.of(local), collection.namespace(), true, true);
     }
 
@@ -92,7 +121,7 @@ public final class IndexedLookups {
     }
 
     /** Estimates the shards that hold a typical document's values, if documents are placed independently of them. */
-    public static double ownersPerValue(Sample sample, List<String> fields, int shards) {
+    private static double ownersPerValue(Sample sample, List<String> fields, int shards) {
         List<FieldPath> paths = fields.stream().map(FieldPath::of).toList();
         Collection<Long> counts = sample.documents().stream()
                 .map(document -> paths.stream().map(document::get).toList())

@@ -178,7 +178,8 @@ final class InputOptions {
                 indexes,
                 found.options(),
                 Optional.ofNullable(currentKey).or(found::currentKey),
-                found.hasZones());
+                found.hasZones(),
+                found.colocated());
         return data.withCollection(declared);
     }
 

@@ -12,6 +12,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.input.ColocatedCollections;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.input.LogReader;
@@ -109,19 +110,27 @@ public final class LiveSource implements AutoCloseable {
         List<BsonDocument> indexes = database.getCollection(namespace.collection())
                 .listIndexes(BsonDocument.class)
                 .into(new ArrayList<>());
+        Optional<ShardKey> key = currentKey(namespace, options.getDocument("timeseries", new BsonDocument()));
+        MongoCollection<BsonDocument> catalog =
+                client.getDatabase("config").getCollection("collections", BsonDocument.class);
+        List<String> colocated = key.isEmpty()
+                ? List.of()
+                : ColocatedCollections.of(
+                        namespace, filter -> catalog.find(filter).into(new ArrayList<>()));
         return new CollectionInfo(
                 namespace,
                 indexes,
                 options,
-                currentKey(namespace, options.getDocument("timeseries", new BsonDocument())),
-                hasZones(namespace));
+                key,
+                hasZones(colocated.isEmpty() ? storedNames(namespace) : colocated),
+                colocated);
     }
 
-    private boolean hasZones(Namespace namespace) {
+    private boolean hasZones(List<String> namespaces) {
         try {
             return client.getDatabase("config")
                             .getCollection("tags")
-                            .find(new Document("ns", new Document("$in", storedNames(namespace))))
+                            .find(new Document("ns", new Document("$in", namespaces)))
                             .first()
                     != null;
         } catch (MongoCommandException e) {

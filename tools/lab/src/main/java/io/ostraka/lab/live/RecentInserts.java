@@ -1,6 +1,7 @@
 package io.ostraka.lab.live;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.client.ChangeStreamIterable;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -16,7 +17,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -44,7 +47,7 @@ final class RecentInserts {
                 if (!wanted.isEmpty()
                         && database.runCommand(new Document("hello", 1)).get("operationTime")
                                 instanceof BsonTimestamp now) {
-                    replay(database, wanted, now, period)
+                    replay(database, wanted, now, new BsonTimestamp(now.getTime() - (int) period.toSeconds(), 1))
                             .forEach((name, inserts) -> found.merge(
                                     name,
                                     List.copyOf(inserts),
@@ -61,17 +64,40 @@ final class RecentInserts {
     }
 
     private static Map<String, Deque<SampledDocument>> replay(
-            MongoDatabase database, List<String> names, BsonTimestamp now, Duration period) {
-        List<Document> pipeline = List.of(new Document(
-                "$match", new Document("operationType", "insert").append("ns.coll", new Document("$in", names))));
-        var stream = names.size() == 1
+            MongoDatabase database, List<String> names, BsonTimestamp now, BsonTimestamp start) {
+        long deadline = Clock.SYSTEM.nanos() + TIME_LIMIT.toNanos();
+        Map<String, Deque<SampledDocument>> inserts = new HashMap<>();
+        Optional<BsonTimestamp> next = Optional.of(start);
+        while (next.isPresent()) {
+            inserts.clear();
+            next = collect(watch(database, names).startAtOperationTime(next.get()), now, deadline, inserts);
+        }
+        return inserts;
+    }
+
+    private static ChangeStreamIterable<BsonDocument> watch(MongoDatabase database, List<String> names) {
+        Document ofNames = new Document("$in", names);
+        List<Document> events = List.of(
+                new Document("operationType", new Document("$in", List.of("insert", "drop", "rename")))
+                        .append("ns.coll", ofNames),
+                new Document("operationType", "rename")
+                        .append("to.db", database.getName())
+                        .append("to.coll", ofNames),
+                new Document("operationType", "invalidate"));
+        List<Document> pipeline = List.of(new Document("$match", new Document("$or", events)));
+        return names.size() == 1
                 ? database.getCollection(names.getFirst()).watch(pipeline, BsonDocument.class)
                 : database.watch(pipeline, BsonDocument.class);
-        Map<String, Deque<SampledDocument>> inserts = new HashMap<>();
-        long deadline = Clock.SYSTEM.nanos() + TIME_LIMIT.toNanos();
+    }
+
+    /** Adds a stream's inserts. If a drop or rename invalidates the stream, returns the time at which to restart. */
+    private static Optional<BsonTimestamp> collect(
+            ChangeStreamIterable<BsonDocument> stream,
+            BsonTimestamp now,
+            long deadline,
+            Map<String, Deque<SampledDocument>> inserts) {
         long bytes = 0;
-        try (var cursor = stream.startAtOperationTime(new BsonTimestamp(now.getTime() - (int) period.toSeconds(), 1))
-                .maxAwaitTime(100, TimeUnit.MILLISECONDS)
+        try (var cursor = stream.maxAwaitTime(100, TimeUnit.MILLISECONDS)
                 .batchSize(1_000)
                 .comment(Operation.ANALYSIS_COMMENT)
                 .withDocumentClass(BsonDocument.class)
@@ -85,6 +111,19 @@ final class RecentInserts {
                 if (event.getTimestamp("clusterTime").getTime() > now.getTime()) {
                     break;
                 }
+                String type = event.getString("operationType").getValue();
+                if (type.equals("invalidate")) {
+                    return Optional.of(
+                            new BsonTimestamp(event.getTimestamp("clusterTime").getValue() + 1));
+                }
+                if (!type.equals("insert")) {
+                    // Earlier inserts belong to another collection of the same name.
+                    Stream.of("ns", "to")
+                            .filter(event::isDocument)
+                            .forEach(field -> inserts.remove(
+                                    event.getDocument(field).getString("coll").getValue()));
+                    continue;
+                }
                 SampledDocument document = DocumentSampler.reduced(RawDocument.of(event.getDocument("fullDocument")));
                 Deque<SampledDocument> latest = inserts.computeIfAbsent(
                         event.getDocument("ns").getString("coll").getValue(), _ -> new ArrayDeque<>());
@@ -95,6 +134,6 @@ final class RecentInserts {
                                 : 0);
             }
         }
-        return inserts;
+        return Optional.empty();
     }
 }

@@ -61,6 +61,60 @@ class ClusterTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void respectsAnExistingColocationGroupAndItsZones() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoDatabase admin = client.getDatabase("admin");
+            admin.runCommand(Document.parse("{shardCollection: 'shop.a', key: {k: 1}}"));
+            admin.runCommand(Document.parse("{shardCollection: 'shop.b', key: {k: 1}, colocateWith: 'shop.a'}"));
+            for (String name : List.of("a", "b")) {
+                client.getDatabase("shop")
+                        .getCollection(name)
+                        .insertMany(IntStream.range(0, 500)
+                                .mapToObj(i -> new Document("k", i))
+                                .toList());
+            }
+            assertThat(admin.runCommand(new Document("shardKeyReport", "shop.b"))
+                            .getList("commands", String.class))
+                    .allMatch(line -> line.startsWith("// "))
+                    .asString()
+                    .contains("ends the colocation with \"shop.a\"", "colocateWith: false");
+            assertThat(LabRun.of("--uri", cluster.connectionString(), "--database=shop")
+                            .out())
+                    .contains("colocateWith: \"shop.a\"")
+                    .doesNotContain("reshardCollection");
+
+            admin.runCommand(Document.parse("{addShardToZone: 'shard0', zone: 'EU'}"));
+            admin.runCommand(Document.parse("{updateZoneKeyRange: 'shop.a', min: {k: 0}, max: {k: 9}, zone: 'EU'}"));
+            assertThat(LabRun.of("--uri", cluster.connectionString(), "--database=shop")
+                            .out())
+                    .contains("b: it has zones")
+                    .doesNotContain("adminCommand");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void ignoresInsertsFromBeforeADrop() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoCollection<Document> collection = client.getDatabase("shop").getCollection("c");
+            SplittableRandom random = new SplittableRandom(1);
+            collection.insertMany(IntStream.range(0, 1_000)
+                    .mapToObj(i -> new Document("_id", i))
+                    .toList());
+            collection.drop();
+            collection.insertMany(IntStream.range(0, 1_000)
+                    .mapToObj(i -> new Document("_id", random.nextLong()).append("serial", i))
+                    .toList());
+            LabRun run = LabRun.of("--uri", cluster.connectionString(), "--collection=shop.c", "--json");
+            assertThat(run.problems("{_id: 1}")).isEmpty();
+            assertThat(run.problems("{serial: 1}")).contains("hot shard");
+        }
+    }
+
     private static Document argument(String call) {
         return Document.parse(call.substring(call.indexOf('{'), call.lastIndexOf(')')));
     }

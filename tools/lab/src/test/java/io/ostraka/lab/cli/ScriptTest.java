@@ -12,6 +12,8 @@ import java.util.UUID;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a plan's script respects the restrictions and costs of its target. */
 class ScriptTest {
@@ -71,6 +73,51 @@ class ScriptTest {
                             .out())
                     .contains("a query reaches " + (target.equals("ostraka") ? "2.0" : "8.0") + " shards");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "unique: true | {} | false",
+                "unique: true, partialFilterExpression: {open: true} | {} | true",
+                "partialFilterExpression: {open: true} | {} | true",
+                "unique: true, collation: {locale: 'en', version: '57.1'} | {} | true",
+                "unique: true, collation: {locale: 'en', version: '57.1'} | {locale: 'en'} | false",
+                "global: true, collation: {locale: 'en', version: '57.1'} | {locale: 'en'} | false"
+            })
+    void creditsAnIndexOnlyWithLookupsThatCanUseIt(String options, String collation, boolean broadcast)
+            throws IOException {
+        String log = "{find: 'c', filter: {email: 'a'}, collation: " + collation + "}";
+        LabRun run = plan("{indexes: [{key: {email: 1}, " + options + "}]}", log, "ostraka", "--shards=8");
+        assertThat(run.out().contains("find {email: ?}")).as(run.out()).isEqualTo(broadcast);
+    }
+
+    @Test
+    void omitsAGlobalIndexThatWouldUndoColocation() throws IOException {
+        StringBuilder orders = new StringBuilder();
+        StringBuilder payments = new StringBuilder();
+        StringBuilder log = new StringBuilder("{insert: 'payments'}\n");
+        for (int i = 0; i < 1_000; i++) {
+            String payment = "{orderId: " + i + ", ref: 'p" + i * 7_919 % 10_007 + "'}";
+            String transaction = ", lsid: {id: 1}, autocommit: false, txnNumber: " + i + "}\n";
+            orders.append("{_id: " + i + "}\n");
+            payments.append(payment + "\n");
+            log.append("{find: 'orders', filter: {_id: " + i + "}" + transaction);
+            log.append("{update: 'payments', updates: [{q: " + payment + ", u: {$inc: {n: 1}}}]" + transaction);
+            if (i % 3 == 0) {
+                log.append("{find: 'payments', filter: {ref: 'p" + i * 7_919 % 10_007 + "'}}\n");
+            }
+        }
+        Path dump = Files.createDirectory(directory.resolve("shop"));
+        Files.writeString(dump.resolve("orders.json"), orders);
+        Files.writeString(dump.resolve("payments.json"), payments);
+        Path queries = Files.writeString(directory.resolve("app.log"), log);
+        assertThat(LabRun.of("--database=shop", "--dump", dump, "--queries", queries, "--shards=6")
+                        .out())
+                .contains("colocateWith")
+                .doesNotContain("global: true");
     }
 
     @Test
