@@ -155,7 +155,7 @@ public final class DiskMaintenance implements AutoCloseable {
             return;
         }
         long held = size(raft.files().checkpointFiles().stream().filter(engine.files()::isObsoleteTable))
-                + (low && due ? size(raft.files().closedSegments().stream()) : 0);
+                + (low && due ? size(raft.files().excessSegments().stream()) : 0);
         if (held < MIN_BYTES || freeBytes.getAsLong() < engine.files().flushBytes() + MIN_BYTES) {
             return;
         }

@@ -21,6 +21,9 @@ final class LogRetention {
     /** Ratis keeps about 100 bytes of heap per log entry; this limits them to a tenth of the heap. */
     private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 1_000;
 
+    /** Lets a member catch up after a restart. Its disk is probably as full as this one, with no room for a checkpoint. */
+    private static final long LOW_DISK_SEGMENTS = 2;
+
     private enum State {
         SYNCING,
         REPLICATING,
@@ -60,7 +63,7 @@ final class LogRetention {
                         : new Follower(State.UNREACHABLE, known == null ? index : known.matchIndex(), clock.nanos()));
     }
 
-    /** While disk space is low, the log is kept only for reachable followers. */
+    /** While disk space is low, unreachable followers hold only {@link #LOW_DISK_SEGMENTS}. */
     void setDiskLow(boolean low) {
         diskLow = low;
     }
@@ -78,8 +81,18 @@ final class LogRetention {
     /** Returns the last index that may be removed from the log after a checkpoint. */
     long truncationIndex(long checkpointIndex) throws IOException {
         long wanted = oldestIndex(State.UNREACHABLE, checkpointIndex - limits.keptEntries());
-        long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, floor(diskLow ? 0 : limits.keptBytes())));
+        long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, keptFloor()));
         return Math.min(checkpointIndex, Math.max(keepFrom, resourceFloor(checkpointIndex))) - 1;
+    }
+
+    private long keptFloor() throws IOException {
+        return floor(
+                diskLow ? Math.min(limits.keptBytes(), LOW_DISK_SEGMENTS * limits.segmentBytes()) : limits.keptBytes());
+    }
+
+    /** Returns the first index that the limits on disk space allow to keep for an unreachable follower. */
+    long diskFloor() throws IOException {
+        return Math.max(keptFloor(), floor(Files.getFileStore(group).getUsableSpace()));
     }
 
     private long oldestIndex(State state, long atMost) {

@@ -98,6 +98,15 @@ public final class RaftFiles {
                 .toList();
     }
 
+    /** Returns the segments that the next checkpoint removes, unless a reachable follower needs them. */
+    public List<Path> excessSegments() throws IOException {
+        long floor = retention.diskFloor();
+        return SegmentFile.list(group).stream()
+                .filter(segment -> segment.first() < floor)
+                .map(SegmentFile::path)
+                .toList();
+    }
+
     /** Throws if one of the {@link #closedSegments} is damaged. */
     public static void verifySegment(Path path) throws IOException {
         try {

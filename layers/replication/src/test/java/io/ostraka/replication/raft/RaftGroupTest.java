@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -250,6 +251,32 @@ class RaftGroupTest extends RaftFixture {
     @Test
     void aMemberWhoseEntriesAreStillThereReplaysThem() throws Exception {
         assertThat(restoresOfAMemberThatWasAway()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aLowDiskKeepsTheEndOfTheLogForAMemberThatRestarts() throws Exception {
+        List<Node> all = three();
+        Node leader = leader(all);
+        Node restarted = all.stream().filter(node -> node != leader).findFirst().orElseThrow();
+        String megabyte = "x".repeat(1 << 20);
+        for (int i = 0; i < 12; i++) {
+            write(leader, megabyte);
+        }
+        until(() -> restarted.state.texts().size() == 12);
+        restarted.stop();
+        for (int i = 0; i < 5; i++) {
+            write(leader, megabyte);
+        }
+        Path oldest = leader.group.files().closedSegments().getFirst();
+        leader.group.files().setDiskLow(true);
+        assertThat(leader.group.files().excessSegments()).contains(oldest);
+        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        until(() -> !Files.exists(oldest));
+
+        restarted.reopen();
+        until(() -> restarted.state.texts().size() == 17);
+        assertThat(restarted.state.restores()).isZero();
     }
 
     @Test
