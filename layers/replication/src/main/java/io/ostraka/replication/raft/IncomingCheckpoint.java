@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -39,6 +42,9 @@ final class IncomingCheckpoint {
     /** Lets a verification that outlasts its request continue with the next one. */
     private final Set<Path> verified = new HashSet<>();
 
+    /** The checkpoint index of each staged transfer that a full disk ended. */
+    private final Map<Path, Long> aborted = new HashMap<>();
+
     IncomingCheckpoint(Path group, ReplicatedState state) {
         this.state = state;
         this.group = group;
@@ -58,6 +64,22 @@ final class IncomingCheckpoint {
                 if (isTable(file)) {
                     link(received(identity(file)), file);
                 }
+            }
+        }
+    }
+
+    /**
+     * Records that a full disk ended a transfer. Its space is freed when another checkpoint arrives, which may be
+     * smaller. Freeing it earlier would make the primary resend the same file continuously.
+     */
+    synchronized void chunkRejected(SnapshotChunkProto chunk) throws IOException {
+        long index = chunk.getTermIndex().getIndex();
+        List<Path> transfers = Directories.list(staging, "snapshot-.*");
+        aborted.put(transfer(chunk), index);
+        aborted.keySet().retainAll(transfers);
+        for (Map.Entry<Path, Long> transfer : aborted.entrySet()) {
+            if (transfer.getValue() != index) {
+                Directories.delete(transfer.getKey());
             }
         }
     }

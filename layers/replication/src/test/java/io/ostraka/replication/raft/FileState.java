@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /** Keeps the texts it was given, in order, in a file that outlives a group. */
 final class FileState implements ReplicatedState {
@@ -27,6 +28,7 @@ final class FileState implements ReplicatedState {
     private int saves;
     private volatile Runnable preparation = () -> {};
     private volatile Runnable beforeApply = () -> {};
+    private volatile BooleanSupplier full = () -> false;
 
     FileState(Path folder) {
         file = folder.resolve(FILE);
@@ -94,6 +96,15 @@ final class FileState implements ReplicatedState {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    void setFullWhile(BooleanSupplier condition) {
+        full = condition;
+    }
+
+    @Override
+    public boolean hasRoom(long extraBytes) {
+        return !full.getAsBoolean();
     }
 
     void onApply(Runnable action) {

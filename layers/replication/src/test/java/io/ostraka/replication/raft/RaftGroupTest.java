@@ -280,6 +280,43 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
+    void aCheckpointThatFilledTheDiskMakesRoomForAnother() throws Exception {
+        kept = 0;
+        List<Node> all = new ArrayList<>(three());
+        Node leader = leader(all);
+        all.remove(leader);
+        Node full = all.getFirst();
+        Node other = all.getLast();
+        full.stop();
+        for (int i = 0; i < 10; i++) {
+            write(leader, "x".repeat(1 << 20));
+        }
+        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        write(leader, "last");
+        until(() -> other.state.texts().size() == 11);
+        other.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Set<String> transfers = ConcurrentHashMap.newKeySet();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.SNAPSHOT) {
+                var chunk = InstallSnapshotRequestProto.parseFrom(RaftMessages.body(request))
+                        .getSnapshotChunk();
+                transfers.add(chunk.getRequestId());
+                if (transfers.size() == 1 && chunk.getRequestIndex() == 1) {
+                    Path staged = file(full, "snapshot-" + chunk.getRequestId());
+                    full.state.setFullWhile(() -> Files.exists(staged));
+                }
+            }
+            return request;
+        };
+        full.reopen();
+        until(() -> transfers.size() > 1);
+
+        leader.stop();
+        until(() -> full.state.texts().size() == 11);
+    }
+
+    @Test
     void writesCommitWhileACheckpointIsPrepared() throws Exception {
         checkpointBytes = 100_000;
         Node node = new Node(1);
