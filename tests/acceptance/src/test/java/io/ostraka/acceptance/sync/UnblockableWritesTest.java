@@ -7,6 +7,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.reference.ReferenceServers;
 import io.ostraka.server.embedded.ClusterSettings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("reference")
 class UnblockableWritesTest {
     @Test
-    void cutoverNeedsConfirmationAndVerifyNamesLateWrites(@TempDir Path directory) {
+    void cutoverNeedsConfirmationAndVerifyNamesLateWrites(@TempDir Path directory) throws IOException {
         // Any option starts a separate cluster, which this test can leave blocked.
         try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
                 MongoClient client = MongoClients.create(servers.mongodb(true));
@@ -30,7 +31,13 @@ class UnblockableWritesTest {
             try (SyncProcess sync = SyncProcess.start("", source, target.uri)) {
                 sync.awaitFollowing();
             }
-            users.findOneAndUpdate(doc("_id", 1), doc("$inc", doc("n", 1)));
+            try (StallingProxy proxy = new StallingProxy(target, "BLOCKING", StallingProxy.Held.REPLY)) {
+                SyncProcess cutover = SyncProcess.start("cutover", source, proxy.uri());
+                proxy.awaitStall();
+                users.findOneAndUpdate(doc("_id", 1), doc("$inc", doc("n", 1)));
+                proxy.resume();
+                assertThat(cutover.exitsWith(1)).contains("--writes-stopped", "the source accepts writes again");
+            }
 
             assertThat(SyncProcess.start("cutover", source, target.uri).exitsWith(1))
                     .contains("writes to shop.users without the shard key")
@@ -40,8 +47,11 @@ class UnblockableWritesTest {
                     .contains("after the cutover: 0.");
 
             users.findOneAndDelete(doc("_id", 2));
+            client.getDatabase("admin").runCommand(doc("setUserWriteBlockMode", 1, "global", false));
+            users.drop();
             assertThat(SyncProcess.start("verify", source, target.uri).exitsWith(1))
-                    .contains("shop.users {\"_id\": 2} was written on the source after the cutover");
+                    .contains("shop.users {\"_id\": 2} was written on the source after the cutover")
+                    .contains("shop.users was changed by a DDL operation");
         }
     }
 }

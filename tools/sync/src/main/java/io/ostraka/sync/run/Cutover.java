@@ -101,6 +101,7 @@ public record Cutover(
                 CompletableFuture<Void> drained = CompletableFuture.runAsync(
                         () -> {
                             drain.finish(block);
+                            checkBlockSuffices();
                             if (users) {
                                 new UserCopier(sides).copy();
                             }

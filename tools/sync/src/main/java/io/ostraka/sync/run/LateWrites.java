@@ -7,6 +7,8 @@ import io.ostraka.sync.state.Job;
 import io.ostraka.sync.transfer.ChangeFeed;
 import io.ostraka.sync.transfer.Changes;
 import io.ostraka.sync.transfer.Sides;
+import java.util.ArrayList;
+import java.util.List;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,21 +17,16 @@ import org.jspecify.annotations.NullMarked;
 record LateWrites(Sides sides, Job job) {
     private static final int MAX_LISTED = 1_000;
 
-    /** Prints the written documents, and returns whether there are any. */
+    /** Prints the written documents and collections, and returns whether there are any. */
     boolean report() {
-
         BsonTimestamp end = sides.source().now();
         long found = 0;
         try (ChangeFeed feed = new ChangeFeed(sides.source(), job.scope(), job.position())) {
             while (!feed.position().isAfter(end)) {
                 sides.workers().checkRunning();
-                Changes changes = feed.next();
-                for (String namespace : changes.written()) {
-                    for (DocumentId id : changes.documentsOf(namespace).keySet()) {
-                        if (found++ < MAX_LISTED) {
-                            sides.output()
-                                    .result(namespace + " " + id + " was written on the source after the cutover");
-                        }
+                for (String written : describe(feed.next())) {
+                    if (found++ < MAX_LISTED) {
+                        sides.output().result(written + " on the source after the cutover");
                     }
                 }
             }
@@ -42,5 +39,16 @@ record LateWrites(Sides sides, Job job) {
         }
         sides.output().result("Writes on the source after the cutover: " + found + ".");
         return found > 0;
+    }
+
+    private static List<String> describe(Changes changes) {
+        List<String> lines = new ArrayList<>();
+        for (String namespace : changes.written()) {
+            for (DocumentId id : changes.documentsOf(namespace).keySet()) {
+                lines.add(namespace + " " + id + " was written");
+            }
+        }
+        changes.changedByDdl().forEach(namespace -> lines.add(namespace + " was changed by a DDL operation"));
+        return lines;
     }
 }

@@ -94,6 +94,15 @@ public final class Changes {
         return internalTransaction;
     }
 
+    /** Returns the namespaces that DDL operations changed. A dropped database also reports each collection. */
+    public List<String> changedByDdl() {
+        return Stream.concat(altered.stream(), replaced.keySet().stream())
+                .filter(name -> name.contains("."))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     public Set<String> written() {
         return touched.keySet();
     }
