@@ -43,8 +43,9 @@ record CapacityCheck(Sides sides, Findings findings) {
         }
         long seconds = Math.max(MIN_WINDOW_SECONDS, bytes / COPY_BYTES_PER_SECOND);
         if (!hasHistory(seconds)) {
-            findings.warning("The source's oplog covers less than " + seconds / 60
-                    + " minutes. It must outlast the copy; enlarge it with replSetResizeOplog.");
+            findings.warning(
+                    "The source's oplog covers less than " + seconds / 60
+                            + " minutes, or a shard was removed in that time. The oplog must outlast the copy; replSetResizeOplog enlarges it.");
         }
     }
 

@@ -82,7 +82,7 @@ public final class Failures {
                 : String.valueOf(failure.getMessage());
         return switch (failure instanceof MongoException e ? e.getCode() : 0) {
             case HISTORY_LOST ->
-                "The source's oplog no longer reaches back to the position of this sync. Enlarge the oplog, run 'ostraka sync abort', drop the copied databases and start again.";
+                "The source's oplog no longer reaches back to the position of this sync, or a shard has been removed since then. Enlarge the oplog if it is too short, run 'ostraka sync abort', drop the copied databases and start again.";
             case WRITES_BLOCKED ->
                 message + ". The target's user needs the 'restore' role, and an Ostraka target needs this release.";
             default -> message;
