@@ -2,6 +2,7 @@ package io.ostraka.lab.live;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.ChangeStreamIterable;
+import com.mongodb.client.MongoChangeStreamCursor;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -15,15 +16,19 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Reads recent inserts, in their true order, from the history that a change stream can replay. */
 @NullMarked
@@ -32,6 +37,9 @@ final class RecentInserts {
     private static final long MAX_BYTES = 32L << 20;
     private static final List<Duration> PERIODS = List.of(Duration.ofMinutes(1), Duration.ofHours(1));
     private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
+
+    /** From MongoDB 6.0 on, expanded events have the UUID of their collection. */
+    private static final int EXPANDED_EVENTS_WIRE_VERSION = 17;
 
     private RecentInserts() {}
 
@@ -77,17 +85,33 @@ final class RecentInserts {
 
     private static ChangeStreamIterable<BsonDocument> watch(MongoDatabase database, List<String> names) {
         Document ofNames = new Document("$in", names);
+        Document inserts = new Document("operationType", "insert").append("ns.coll", ofNames);
+        boolean expanded = database.runCommand(new Document("hello", 1)).getInteger("maxWireVersion")
+                >= EXPANDED_EVENTS_WIRE_VERSION;
+        if (expanded) {
+            // A replay can run out of time before it reaches the drop of an earlier collection.
+            inserts.append(
+                    "collectionUUID",
+                    new Document(
+                            "$in",
+                            database.listCollections(BsonDocument.class)
+                                    .filter(new Document("name", ofNames))
+                                    .map(listed -> listed.getDocument("info").get("uuid", BsonNull.VALUE))
+                                    .into(new ArrayList<>())));
+        }
         List<Document> events = List.of(
-                new Document("operationType", new Document("$in", List.of("insert", "drop", "rename")))
+                inserts,
+                new Document("operationType", new Document("$in", List.of("drop", "rename")))
                         .append("ns.coll", ofNames),
                 new Document("operationType", "rename")
                         .append("to.db", database.getName())
                         .append("to.coll", ofNames),
                 new Document("operationType", "invalidate"));
         List<Document> pipeline = List.of(new Document("$match", new Document("$or", events)));
-        return names.size() == 1
+        ChangeStreamIterable<BsonDocument> stream = names.size() == 1
                 ? database.getCollection(names.getFirst()).watch(pipeline, BsonDocument.class)
                 : database.watch(pipeline, BsonDocument.class);
+        return stream.showExpandedEvents(expanded);
     }
 
     /** Adds a stream's inserts. If a drop or rename invalidates the stream, returns the time at which to restart. */
@@ -97,15 +121,17 @@ final class RecentInserts {
             long deadline,
             Map<String, Deque<SampledDocument>> inserts) {
         long bytes = 0;
-        try (var cursor = stream.maxAwaitTime(100, TimeUnit.MILLISECONDS)
+        try (var cursor = (MongoChangeStreamCursor<BsonDocument>) stream.maxAwaitTime(100, TimeUnit.MILLISECONDS)
                 .batchSize(1_000)
                 .comment(Operation.ANALYSIS_COMMENT)
                 .withDocumentClass(BsonDocument.class)
                 .cursor()) {
-            for (int emptyBatches = 0; emptyBatches < 3 && bytes < MAX_BYTES && Clock.SYSTEM.nanos() - deadline < 0; ) {
+            while (bytes < MAX_BYTES && Clock.SYSTEM.nanos() - deadline < 0) {
                 BsonDocument event = cursor.tryNext();
                 if (event == null) {
-                    emptyBatches++;
+                    if (hasReached(cursor.getResumeToken(), now)) {
+                        break;
+                    }
                     continue;
                 }
                 if (event.getTimestamp("clusterTime").getTime() > now.getTime()) {
@@ -135,5 +161,12 @@ final class RecentInserts {
             }
         }
         return Optional.empty();
+    }
+
+    /** A busy server also returns empty batches. A resume token starts with a type byte and the cluster time, in hexadecimal. */
+    private static boolean hasReached(@Nullable BsonDocument token, BsonTimestamp time) {
+        return token != null
+                && token.get("_data") instanceof BsonString data
+                && new BsonTimestamp(HexFormat.fromHexDigitsToLong(data.getValue(), 2, 18)).compareTo(time) >= 0;
     }
 }
