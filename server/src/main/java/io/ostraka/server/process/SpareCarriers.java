@@ -17,7 +17,7 @@ public final class SpareCarriers {
     private volatile boolean probeWaiting;
     private int added;
 
-    /** Runs the watchdog's probe on a virtual thread. Doubles the carriers if none has run since the previous call. */
+    /** Runs the watchdog's probe on a virtual thread. Doubles the busy carriers if none has run since the previous call. */
     public void startProbe(Runnable probe) {
         if (probeWaiting || added > 0) {
             resize(probeWaiting);
@@ -33,9 +33,12 @@ public final class SpareCarriers {
         var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
         int current = scheduler.getParallelism();
         int normal = current - added;
+        int busy = scheduler.getMountedVirtualThreadCount();
+        // An overloaded host also delays the probe. Idle carriers would slow it further, because each scans the queues
+        // of all.
         int wanted = stalled
-                ? Math.max(current, Math.min(2 * current, MAX_CARRIERS))
-                : Math.clamp((long) normal + scheduler.getMountedVirtualThreadCount(), normal, current);
+                ? Math.max(current, Math.min(2 * busy, MAX_CARRIERS))
+                : Math.clamp((long) normal + busy, normal, current);
         scheduler.setParallelism(wanted);
         added = wanted - normal;
         if (wanted > current) {

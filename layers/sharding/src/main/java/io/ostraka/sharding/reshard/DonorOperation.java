@@ -34,6 +34,10 @@ final class DonorOperation {
         return plan;
     }
 
+    int recipientCount() {
+        return ranges.size();
+    }
+
     KeyRanges rangesOf(ShardId recipient) {
         return ranges.getOrDefault(recipient, KeyRanges.NONE);
     }

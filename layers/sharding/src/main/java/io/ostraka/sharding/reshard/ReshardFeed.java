@@ -27,8 +27,11 @@ import org.jspecify.annotations.NullMarked;
 /** Serves one resharding recipient the documents that the new shard key assigns to it. */
 @NullMarked
 final class ReshardFeed extends CopyFeed {
-    /** A retained layout can be idle for days, with one request open for each pair of shards. */
-    private static final long RETAINED_POLL_MILLIS = 1_000;
+    /** Applies to a retained layout, which can be idle for days, and to large clusters. A longer silence would trigger heartbeats. */
+    private static final long MAX_POLL_MILLIS = 1_500;
+
+    /** One request is open for each pair of shards. This keeps a donor's rate of empty replies constant as recipients are added. */
+    private static final long POLL_MILLIS_PER_RECIPIENT = 30;
 
     private final MoverParts parts;
     private final DonorOperation donor;
@@ -52,8 +55,10 @@ final class ReshardFeed extends CopyFeed {
                 .deadline()
                 .atMost(
                         donor.plan().isRevert()
-                                ? RETAINED_POLL_MILLIS
-                                : parts.limits().pollMillis());
+                                ? MAX_POLL_MILLIS
+                                : Math.max(
+                                        parts.limits().pollMillis(),
+                                        Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount())));
         return awaitChanges(
                 after, skip, poll, batch -> batch.blockedAt() > after && batch.reachesCriticalSection(), operation);
     }
