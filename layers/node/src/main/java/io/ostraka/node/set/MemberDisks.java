@@ -1,12 +1,15 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.storage.directory.DiskReserve.Capacity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes the primary reject writes that only a minority has disk space for. */
@@ -14,6 +17,12 @@ import org.jspecify.annotations.NullMarked;
 public final class MemberDisks {
     /** The field in which a member reports that it has reached its disk reserve. */
     static final String FULL_FIELD = "diskFull";
+
+    /** The field in which a member reports the largest write that fits. Earlier releases omit it. */
+    static final String CAPACITY_FIELD = "diskCapacity";
+
+    /** Once a majority has this capacity, the remaining members are not polled. */
+    private static final long AMPLE_BYTES = 1L << 30;
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -25,33 +34,41 @@ public final class MemberDisks {
             while (true) {
                 operation.sleep(POLL_INTERVAL);
                 if (!set.group().isAlone()) {
-                    set.parts().reserve().setFullMembers(fullMembers(set, operation));
+                    poll(set, operation);
                 }
             }
         } finally {
             set.parts().reserve().setFullMembers(List.of());
+            set.parts().reserve().setMajorityCapacity(Capacity.UNLIMITED);
         }
     }
 
-    private static List<String> fullMembers(ReplicaSet set, Operation operation) {
+    private static void poll(ReplicaSet set, Operation operation) {
         List<SetConfig.Member> voters = set.config().map(SetConfig::members).orElse(List.of()).stream()
                 .filter(SetConfig.Member::votes)
                 .toList();
         List<String> full = new ArrayList<>();
-        int withSpace = 1;
+        List<Capacity> withSpace = new ArrayList<>(List.of(Capacity.UNLIMITED));
+        int majority = voters.size() / 2 + 1;
         for (SetConfig.Member member : voters) {
             if (!set.self().equals(Optional.of(member))) {
                 Optional<BsonDocument> status = set.about(member, operation);
                 if (status.isPresent() && BsonBoolean.TRUE.equals(status.get().get(FULL_FIELD))) {
                     full.add(member.host());
                 } else if (status.isPresent()) {
-                    withSpace++;
+                    long bytes = status.get()
+                            .getInt64(CAPACITY_FIELD, new BsonInt64(Long.MAX_VALUE))
+                            .getValue();
+                    withSpace.add(new Capacity(member.host(), bytes));
                 }
             }
-            if (withSpace > voters.size() / 2) {
-                return List.of();
+            if (withSpace.stream().filter(each -> each.bytes() >= AMPLE_BYTES).count() >= majority) {
+                break;
             }
         }
-        return full;
+        withSpace.sort(Comparator.comparingLong(Capacity::bytes).reversed());
+        boolean enough = withSpace.size() >= majority;
+        set.parts().reserve().setMajorityCapacity(enough ? withSpace.get(majority - 1) : Capacity.UNLIMITED);
+        set.parts().reserve().setFullMembers(enough ? List.of() : full);
     }
 }

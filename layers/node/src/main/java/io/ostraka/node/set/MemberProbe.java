@@ -67,6 +67,9 @@ record MemberProbe(String host, BsonDocument status) {
                 .append(
                         MemberDisks.FULL_FIELD,
                         BsonBoolean.valueOf(parts.reserve().wasReached()))
+                .append(
+                        MemberDisks.CAPACITY_FIELD,
+                        new BsonInt64(parts.reserve().capacityBytes()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
                 .append(SupersededGroups.FIELD, set.superseded().all())
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))

@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.time.Clock;
 import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class RaftFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftFiles.class);
 
+    /** A primary resends refused entries several times a second. After it fails, they must not prevent an election. */
+    private static final long REFUSAL_NANOS = 3_000_000_000L;
+
+    private final Clock clock;
     private final Path group;
     private final ReplicatedState state;
     private final LogRetention retention;
@@ -31,7 +36,10 @@ public final class RaftFiles {
     /** The space that the last refused entries need. */
     private volatile long extraBytes;
 
-    RaftFiles(Path group, ReplicatedState state, LogRetention retention) {
+    private volatile long offeredNanos;
+
+    RaftFiles(Path group, ReplicatedState state, LogRetention retention, Clock clock) {
+        this.clock = clock;
         this.group = group;
         this.state = state;
         this.retention = retention;
@@ -49,12 +57,13 @@ public final class RaftFiles {
 
     /** A member stops replicating before its disk is too full to flush, which would stop the process. */
     boolean acceptsEntries() {
-        return !locked && state.hasRoom(extraBytes);
+        return !locked && state.hasRoom(clock.nanos() - offeredNanos < REFUSAL_NANOS ? extraBytes : 0);
     }
 
     /** Whether the disk has room for these entries. A large batch is refused until all of it fits. */
     boolean accepts(List<LogEntryProto> entries) {
         if (!entries.isEmpty()) {
+            offeredNanos = clock.nanos();
             extraBytes = entries.stream()
                     .map(entry -> entry.getStateMachineLogEntry().getLogData())
                     .filter(data -> data.size() >= RaftEntry.HEADER)

@@ -147,7 +147,7 @@ public final class RaftGroup implements ReplicaGroup {
         Parameters parameters = new Parameters();
         LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory, settings.state());
-        files = new RaftFiles(directory, settings.state(), retention);
+        files = new RaftFiles(directory, settings.state(), retention, settings.clock());
         applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 
 /** Keeps the texts it was given, in order, in a file that outlives a group. */
 final class FileState implements ReplicatedState {
@@ -28,7 +28,7 @@ final class FileState implements ReplicatedState {
     private int saves;
     private volatile Runnable preparation = () -> {};
     private volatile Runnable beforeApply = () -> {};
-    private volatile BooleanSupplier full = () -> false;
+    private volatile LongPredicate full = _ -> false;
 
     FileState(Path folder) {
         file = folder.resolve(FILE);
@@ -98,13 +98,13 @@ final class FileState implements ReplicatedState {
         }
     }
 
-    void setFullWhile(BooleanSupplier condition) {
+    void setFullWhile(LongPredicate condition) {
         full = condition;
     }
 
     @Override
     public boolean hasRoom(long extraBytes) {
-        return !full.getAsBoolean();
+        return !full.test(extraBytes);
     }
 
     void onApply(Runnable action) {

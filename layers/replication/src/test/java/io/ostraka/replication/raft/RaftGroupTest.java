@@ -304,7 +304,7 @@ class RaftGroupTest extends RaftFixture {
                 transfers.add(chunk.getRequestId());
                 if (transfers.size() == 1 && chunk.getRequestIndex() == 1) {
                     Path staged = file(full, "snapshot-" + chunk.getRequestId());
-                    full.state.setFullWhile(() -> Files.exists(staged));
+                    full.state.setFullWhile(_ -> Files.exists(staged));
                 }
             }
             return request;
@@ -314,6 +314,22 @@ class RaftGroupTest extends RaftFixture {
 
         leader.stop();
         until(() -> full.state.texts().size() == 11);
+    }
+
+    @Test
+    @Tag("long")
+    void membersThatRefusedALargeWriteElectALeader() throws Exception {
+        List<Node> followers = new ArrayList<>(three());
+        Node leader = leader(followers);
+        followers.remove(leader);
+        write(leader, "first");
+        followers.forEach(node -> node.state.setFullWhile(extraBytes -> extraBytes > 0));
+        var _ = leader.group.propose(leadership(leader), new byte[9 << 20]);
+        until(() -> followers.stream().allMatch(node -> node.group.isFrozen()));
+        leader.stop();
+
+        write(leader(followers), "last");
+        until(() -> followers.stream().allMatch(node -> node.state.texts().equals(List.of("first", "last"))));
     }
 
     @Test

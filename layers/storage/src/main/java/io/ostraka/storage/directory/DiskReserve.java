@@ -28,6 +28,13 @@ public final class DiskReserve {
     private volatile Sample sample;
     private volatile boolean reached;
     private volatile List<String> fullMembers = List.of();
+    private volatile long capacityBytes = Long.MAX_VALUE;
+    private volatile Capacity majority = Capacity.UNLIMITED;
+
+    /** The size of the largest write that fits on a member's disk. */
+    public record Capacity(String host, long bytes) {
+        public static final Capacity UNLIMITED = new Capacity("", Long.MAX_VALUE);
+    }
 
     private record Sample(long nanos, long freeBytes, long workingBytes) {}
 
@@ -52,9 +59,13 @@ public final class DiskReserve {
 
     /** Returns the size in effect. */
     public long bytes() {
+        return bytes(() -> sample().workingBytes());
+    }
+
+    private long bytes(LongSupplier working) {
         long configured = configuredBytes;
         return configured == StorageLimits.DEFAULT.diskReserveBytes()
-                ? Math.max(configured, sample().workingBytes())
+                ? Math.max(configured, working.getAsLong())
                 : configured;
     }
 
@@ -77,6 +88,16 @@ public final class DiskReserve {
         return reached;
     }
 
+    /** Returns the size of the largest write that fitted at the last sample. Never waits for the store. */
+    public long capacityBytes() {
+        return capacityBytes;
+    }
+
+    /** Sets the smallest capacity among the other members that a majority needs. */
+    public void setMajorityCapacity(Capacity capacity) {
+        majority = capacity;
+    }
+
     /** Sets the other members that have reached their reserve and that a majority cannot do without. */
     public void setFullMembers(List<String> hosts) {
         fullMembers = List.copyOf(hosts);
@@ -91,6 +112,12 @@ public final class DiskReserve {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "The write needs %d bytes of free disk space, but only %d are available. Free some space, or write less at once.",
                     needed, sample.freeBytes());
+        }
+        Capacity limit = majority;
+        if (pendingBytes > limit.bytes()) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "Pending writes total %d bytes, but the disk of %s has room for only %d. Free some space, or write less at once.",
+                    pendingBytes, limit.host(), limit.bytes());
         }
     }
 
@@ -125,6 +152,7 @@ public final class DiskReserve {
         if (now - sample.nanos() >= SAMPLE_INTERVAL_NANOS || admittedBytes.get() >= SAMPLE_INTERVAL_BYTES) {
             admittedBytes.set(0);
             sample = new Sample(now, freeBytes.getAsLong(), workingBytes.getAsLong());
+            capacityBytes = Math.max(0, sample.freeBytes() - bytes(sample::workingBytes) / 2) / COPIES;
         }
         return sample;
     }

@@ -122,6 +122,19 @@ class DataFolderTest {
     }
 
     @Test
+    void rejectsAWriteThatTheMajorityHasNoRoomFor() {
+        DiskReserve secondary = new DiskReserve(() -> 278 << 20, 256 << 20, Clock.SYSTEM);
+        secondary.check();
+        DiskReserve primary = new DiskReserve(() -> 1L << 40, 256 << 20, Clock.SYSTEM);
+        primary.setMajorityCapacity(new DiskReserve.Capacity("b:27017", secondary.capacityBytes()));
+        primary.admit(30 << 20, 30 << 20);
+        assertThatThrownBy(() -> primary.admit(31 << 20, 31 << 20))
+                .hasMessageContaining("b:27017")
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
+    }
+
+    @Test
     void rejectsAWriteWhoseCopiesWouldFillTheDisk() {
         DiskReserve reserve = new DiskReserve(() -> 400 << 20, 256 << 20, Clock.SYSTEM);
         reserve.admit(1 << 20, 48 << 20);
