@@ -118,6 +118,16 @@ public record Analysis(
                         field -> doubts.add(
                                 "Updates that save whole objects assign " + Formats.name(field)
                                         + ". They were assumed not to change it; a longer log, or a sample taken before the log, would settle this."));
+        possible.stream()
+                .filter(other -> other.measures().load().scatterGather()
+                        < possible.getFirst().measures().load().scatterGather())
+                .map(other -> other.key().fields().getFirst())
+                .distinct()
+                .filter(field -> usage.count(field) > 0 && updates.isAssumedChanging(field))
+                .forEach(
+                        field -> doubts.add(
+                                "Updates that assign " + Formats.name(field)
+                                        + " were assumed to change it. If they do not, add it to their filters; it may then be the better key."));
         List<String> notes = Stream.of(data.notes(), order.notes(), doubts, Caveats.of(data, scenario, usage, possible))
                 .flatMap(List::stream)
                 .toList();

@@ -45,7 +45,7 @@ public record Measures(
     static Measures of(
             ShardKey key, Dataset data, Scenario scenario, IndexedLookups lookups, Optional<String> assumedRising) {
         SortedKeys keys = new SortedKeys(key, data.sample().documents());
-        Growth growth = Growth.simulate(key, data.sample(), keys, scenario);
+        Growth growth = Growth.simulate(key, ObservedInserts.sampleFor(key, data, scenario.shards()), keys, scenario);
         List<FieldPath> paths = key.fields().stream().map(FieldPath::of).toList();
         QueryRouting routing =
                 QueryRouting.of(growth.table(), data.collection(), data.queries(), lookups, scenario.shards());

@@ -9,6 +9,7 @@ import io.ostraka.query.filter.FilterBounds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Decides which assigned fields really change, by comparing updates with the sampled documents and with each other.
  * A sample is usually newer than the log, so an update that equals its document in every field proves nothing.
+ * An update of a few fields is compared only with its repetitions and with older samples: any other later state keeps
+ * the values that it assigned, and may differ just in a modification date.
  */
 @NullMarked
 final class UpdateEffects {
@@ -31,6 +34,9 @@ final class UpdateEffects {
 
     /** Updates with one filter shape that set the same fields. Saves of whole objects form one group. */
     private record Group(String shape, Set<FieldPath> fields, FieldPath field) {}
+
+    /** Updates of one document that set the same fields, or that all save it. */
+    private record Series(Map<FieldPath, BsonValue> filter, Set<FieldPath> fields) {}
 
     private static final class Evidence {
         private int compared;
@@ -62,17 +68,19 @@ final class UpdateEffects {
                 .mapToInt(document -> document.fields().toBson().size())
                 .average()
                 .orElse(0);
-        Map<Map<FieldPath, BsonValue>, Map<FieldPath, BsonValue>> latest = new HashMap<>();
+        Map<Series, Map<FieldPath, BsonValue>> latest = new HashMap<>();
         // Going backwards, each update is compared with the next known state of its document.
         for (Query query : logged.reversed()) {
             Map<FieldPath, BsonValue> values = query.assignments().values();
             Map<FieldPath, BsonValue> filter = values.isEmpty() ? Map.of() : FilterBounds.equalities(query.filter());
             if (!filter.isEmpty()) {
-                Map<FieldPath, BsonValue> next = latest.put(filter, values);
+                Map<FieldPath, BsonValue> next = latest.put(new Series(filter, groupFields(query)), values);
                 if (next != null && next.keySet().containsAll(values.keySet())) {
                     compare(query, path -> next.getOrDefault(path, BsonNull.VALUE));
                 } else {
-                    find(filter).ifPresent(document -> compare(query, document::get));
+                    find(filter)
+                            .filter(document -> isSave(query) || predates(document, values))
+                            .ifPresent(document -> compare(query, document::get));
                 }
             }
         }
@@ -86,8 +94,17 @@ final class UpdateEffects {
 
     /** Returns whether saves of whole objects were assumed, without enough evidence, to leave a field unchanged. */
     boolean isAssumedConstant(String field) {
+        return lacksEvidence(field, true);
+    }
+
+    /** Returns whether updates of a few fields were assumed, without enough evidence, to change a field. */
+    boolean isAssumedChanging(String field) {
+        return lacksEvidence(field, false);
+    }
+
+    private boolean lacksEvidence(String field, boolean saves) {
         return evidence.entrySet().stream()
-                .anyMatch(entry -> entry.getKey().fields.isEmpty()
+                .anyMatch(entry -> entry.getKey().fields.isEmpty() == saves
                         && entry.getKey().field.text().equals(field)
                         && entry.getValue().compared < MIN_COMPARISONS);
     }
@@ -96,13 +113,22 @@ final class UpdateEffects {
         return query.assignments().replacement() || query.assignments().fields() >= Math.max(2, 0.6 * meanFields);
     }
 
+    private Set<FieldPath> groupFields(Query query) {
+        return isSave(query) ? Set.of() : query.assignments().values().keySet();
+    }
+
+    /** Returns whether an update advances a date of a sampled document and sets none back. */
+    private static boolean predates(SampledDocument document, Map<FieldPath, BsonValue> assigned) {
+        IntSummaryStatistics orders = assigned.entrySet().stream()
+                .filter(field -> field.getValue().isDateTime()
+                        && document.get(field.getKey()).isDateTime())
+                .mapToInt(field -> ValueOrder.ORDER.compare(field.getValue(), document.get(field.getKey())))
+                .summaryStatistics();
+        return orders.getMax() > 0 && orders.getMin() >= 0;
+    }
+
     private Evidence evidence(Query query, FieldPath field) {
-        return evidence.computeIfAbsent(
-                new Group(
-                        query.shape(),
-                        isSave(query) ? Set.of() : query.assignments().values().keySet(),
-                        field),
-                _ -> new Evidence());
+        return evidence.computeIfAbsent(new Group(query.shape(), groupFields(query), field), _ -> new Evidence());
     }
 
     private void compare(Query query, Function<FieldPath, BsonValue> other) {

@@ -89,6 +89,8 @@ final class ShellCommands {
         }
         List<String> lines = new ArrayList<>();
         prepareIndex().ifPresent(lines::add);
+        // A global index cannot be hidden.
+        conflicts.forEach(index -> unhide(index).ifPresent(lines::add));
         if (collection.currentKey().isEmpty()) {
             lines.add("db.adminCommand({shardCollection: " + arguments + collation
                     + (conflicts.isEmpty() ? "" : ", globalUniqueIndexes: true") + "});");
@@ -133,7 +135,11 @@ final class ShellCommands {
 
     private String makeGlobal(BsonDocument index) {
         BsonDocument options = index.clone().append("storageEngine", BsonDocument.parse("{ostraka: {global: true}}"));
-        options.keySet().removeAll(Set.of("v", "key", "ns", "background"));
+        options.keySet().removeAll(Set.of("v", "key", "ns", "background", "hidden"));
+        if (collection.collation().isPresent() && index.containsKey("name")) {
+            // listIndexes omits the simple collation, but createIndex would inherit the collection's.
+            options.putIfAbsent("collation", new BsonDocument("locale", new BsonString("simple")));
+        }
         options.computeIfPresent(
                 "collation",
                 (_, rules) -> Query.portableCollation(rules.asDocument()).toBson());
@@ -223,6 +229,12 @@ final class ShellCommands {
                 + Formats.quote(collection.namespace().collection()) + ")";
     }
 
+    private Optional<String> unhide(BsonDocument index) {
+        return BsonBoolean.TRUE.equals(index.get("hidden"))
+                ? Optional.of(handle() + ".unhideIndex(" + literal(index.get("name", index.getDocument("key"))) + ");")
+                : Optional.empty();
+    }
+
     private Optional<String> prepareIndex() {
         // The listing does not show whether a longer index is multikey, so only an exact match counts.
         List<BsonDocument> samePattern = collection.indexes().stream()
@@ -235,9 +247,7 @@ final class ShellCommands {
                         Collections.disjoint(index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))
                 .findFirst();
         if (usable.isPresent()) {
-            return usable.filter(index -> BsonBoolean.TRUE.equals(index.get("hidden")))
-                    .map(index ->
-                            handle() + ".unhideIndex(" + literal(index.get("name", index.getDocument("key"))) + ");");
+            return usable.flatMap(this::unhide);
         }
         String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
         return Optional.of(handle() + ".createIndex("

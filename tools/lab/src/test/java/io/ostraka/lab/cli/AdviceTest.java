@@ -123,6 +123,7 @@ class AdviceTest {
                         : "{update: 'c', updates: [{q: {_id: " + i + "}, u: {$set: {assignee: 1}}}]}");
         assertThat(run.bestKey()).isEqualTo("{_id: 'hashed'}");
         assertThat(run.problems("{assignee: 1, _id: 1}")).contains("key updates");
+        assertThat(run.out()).contains("assign assignee were assumed to change it");
     }
 
     @Test
@@ -356,6 +357,25 @@ class AdviceTest {
         // The sample shows the result of these updates, not their absence of effect.
         assertThat(withUpdates(i -> "tenant: " + i * 37 % 499).problems("{tenant: 1, _id: 1}"))
                 .contains("key updates");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAnOlderSampleShowsThatAnAssignmentChangesNothing(boolean older) throws IOException {
+        LabRun run = withUpdates(i -> "tenant: " + i * 37 % 499 + ", at: {$date: " + (older ? i + 1 : i - 1) + "}");
+        assertThat(run.problems("{tenant: 1, _id: 1}").contains("key updates")).isEqualTo(!older);
+    }
+
+    @Test
+    void aLaterSaveDoesNotHideAKeyUpdate() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: " + i + ", owner: " + i * 37 % 499 + ", version: 1, title: 'a'",
+                i -> i % 4 > 1
+                        ? find("owner: " + random.nextInt(499))
+                        : "{update: 'c', updates: [{q: {_id: " + i / 4 + "}, u: {$set: {owner: " + i / 4 * 37 % 499
+                                + (i % 4 == 0 ? ", version: 0" : ", version: 1, title: 'a'") + "}}}]}",
+                "--key={owner: 1, _id: 1}");
+        assertThat(run.problems("{owner: 1, _id: 1}")).contains("key updates");
     }
 
     @Test

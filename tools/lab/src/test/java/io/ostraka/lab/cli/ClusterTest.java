@@ -115,6 +115,23 @@ class ClusterTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void batchedInsertsDoNotMakeTheCurrentKeyLookHot() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            client.getDatabase("admin").runCommand(Document.parse("{shardCollection: 'shop.c', key: {_id: 'hashed'}}"));
+            client.getDatabase("shop")
+                    .getCollection("c")
+                    .insertMany(IntStream.range(0, 4_000)
+                            .mapToObj(i -> new Document("_id", i))
+                            .toList());
+            LabRun run = LabRun.of("--uri", cluster.connectionString(), "--collection=shop.c", "--json");
+            assertThat(run.problems("{_id: 'hashed'}")).isEmpty();
+            assertThat(run.problems("{_id: 1}")).contains("hot shard");
+        }
+    }
+
     private static Document argument(String call) {
         return Document.parse(call.substring(call.indexOf('{'), call.lastIndexOf(')')));
     }

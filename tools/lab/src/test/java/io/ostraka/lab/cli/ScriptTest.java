@@ -95,6 +95,28 @@ class ScriptTest {
     }
 
     @Test
+    void unhidesAUniqueIndexThatMustBecomeGlobal() throws IOException {
+        String metadata = "{indexes: [{name: 'e', key: {email: 1}, unique: true, hidden: true}]}";
+        assertThat(plan(metadata, "{insert: 'c'}", "ostraka", "--shards=8")
+                        .json()
+                        .getList("script", String.class))
+                .asString()
+                .containsSubsequence("unhideIndex(\"e\")", "globalUniqueIndexes: true");
+    }
+
+    @Test
+    void keepsTheSimpleCollationOfAnIndexThatBecomesGlobal() throws IOException {
+        String metadata =
+                "{options: {collation: {locale: 'en'}}, indexes: [{name: 't', key: {t: 1}}, {name: 'i', key: {_id: 1}}]}";
+        String log =
+                "{insert: 'c'}\n" + "{find: 'c', filter: {t: {$date: 5}}}\n{find: 'c', filter: {_id: 5}}\n".repeat(20);
+        assertThat(plan(metadata, log, "ostraka", "--shards=8").json().getList("script", String.class))
+                .filteredOn(line -> line.contains("global: true"))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("collation: {locale: \"simple\"}"));
+    }
+
+    @Test
     void omitsAGlobalIndexThatWouldUndoColocation() throws IOException {
         StringBuilder orders = new StringBuilder();
         StringBuilder payments = new StringBuilder();
