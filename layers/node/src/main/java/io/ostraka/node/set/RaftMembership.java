@@ -109,6 +109,7 @@ final class RaftMembership {
                 return false;
             }
             KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
+            raft.get().control().setConfiguredMembers(known.ids().values());
             List<RaftMember> before = present(raft.get(), known);
             List<RaftMember> next = nextStep(raft.get(), before, known, skipped, operation);
             if (next.equals(before)) {

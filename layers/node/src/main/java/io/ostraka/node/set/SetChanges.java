@@ -279,6 +279,9 @@ public final class SetChanges {
                             + "remove the primary, run rs.stepDown() first, then remove it on the new primary.",
                     set.parts().name());
         }
+        if (!force) {
+            QuorumCheck.run(set, previous, next, operation);
+        }
         if (set.identity().isMisplaced(operation)
                 && (before.containsValue(set.parts().self()) || set.identity().isDuplicate(operation))) {
             // This is a copy, not a member whose new address is being configured.

@@ -4,6 +4,7 @@ import io.ostraka.core.Allowed;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -48,6 +49,11 @@ public final class RaftControl {
                 .filter(peer -> silence.getOrDefault(RaftMember.idOf(peer.getId()), 0L) / 2 < election.millis())
                 .count();
         return 2 * replying > voters.size();
+    }
+
+    /** Names the members that this leader has or is about to add. It does not shut them down as removed when they request votes. */
+    public void setConfiguredMembers(Collection<UUID> members) {
+        requests.setConfiguredMembers(members);
     }
 
     /** Starts an election without a pre-vote, as if the last leader had handed over. Does nothing once its term has ended. */

@@ -1,7 +1,10 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,11 +52,17 @@ final class RaftRequestHandler {
     /** Guarded by {@link #installing}. */
     private boolean closed;
 
+    private volatile Set<UUID> configuredMembers = Set.of();
+
     RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader) {
         this.server = server;
         this.context = context;
         this.leader = leader;
         rpc = (MemberRpc) server.getServerRpc();
+    }
+
+    void setConfiguredMembers(Collection<UUID> members) {
+        configuredMembers = Set.copyOf(members);
     }
 
     /** Returns the reply, which also carries any error. */
@@ -107,8 +116,10 @@ final class RaftRequestHandler {
         var division = division(request.getServerRequest());
         demotion.update(division);
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
-        if (reply.getShouldShutdown() && DemotionGuard.isNonVoter(division, candidate)) {
-            // The candidate has missed its demotion, which Ratis takes for a removal.
+        if (reply.getShouldShutdown()
+                && (DemotionGuard.isNonVoter(division, candidate)
+                        || configuredMembers.contains(RaftMember.idOf(candidate)))) {
+            // The candidate has missed its demotion, which Ratis takes for a removal, or is being added again.
             reply = reply.toBuilder().setShouldShutdown(false).build();
         }
         if (reply.getServerReply().getSuccess() && !request.getPreVote()) {

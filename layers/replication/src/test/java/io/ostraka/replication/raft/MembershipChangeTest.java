@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +67,31 @@ class MembershipChangeTest extends RaftFixture {
         setMembers(leader.member(), nonVoter());
         setMembers(leader.member(), second.member());
         until(second.group::isSettled);
+    }
+
+    @Test
+    void aVoterThatMissedItsRemovalIsNotShutDownWhileItIsAddedAgain() throws Exception {
+        addVoter();
+        setMembers(leader.member(), second.member(), third.member());
+        write(leader, "before");
+        until(() -> third.state.texts().size() == 1);
+        third.stop();
+        setMembers(leader.member(), second.member());
+
+        leader.group.control().setConfiguredMembers(List.of(leader.id, second.id, third.id));
+        CompletableFuture<byte[]> vote = new CompletableFuture<>();
+        intercept = (member, request) -> {
+            if (member.equals(leader.id) && request[0] == RaftMessages.VOTE) {
+                vote.complete(leader.group.answer(request));
+            }
+            return request;
+        };
+        third.reopen();
+        var reply = RequestVoteReplyProto.parseFrom(RaftMessages.checked(vote.get(PATIENCE_SECONDS, TimeUnit.SECONDS)));
+        assertThat(reply.getShouldShutdown()).isFalse();
+        setMembers(leader.member(), second.member(), third.member());
+        write(leader, "after");
+        until(() -> third.state.texts().size() == 2);
     }
 
     @Test
