@@ -98,6 +98,19 @@ public final class ClusterCatalog {
                         () -> SHARD_NOT_FOUND.because("Shard '%s' does not exist; sh.status() lists the shards", id));
     }
 
+    /** Translates a shard's connection string or a member's address to its name. Anything else is returned unchanged. */
+    public ShardId resolve(ShardId given) {
+        if (store.get(SHARDS, new BsonString(given.name())).isPresent()) {
+            return given;
+        }
+        return shards().stream()
+                .filter(shard -> shard.connectionString().equals(given.name())
+                        || shard.hosts().contains(given.name()))
+                .map(ShardRow::id)
+                .findFirst()
+                .orElse(given);
+    }
+
     /**
      * A shard that a user wants to give data to.
      *

@@ -376,4 +376,31 @@ class MovedCollectionTest {
     private static void awaitState(Admin admin, String state) {
         Awaiting.await(() -> admin.config("coordinators").countDocuments(new Document("state", state)) == 1);
     }
+
+    @Test
+    @Tag("long")
+    void commandsAcceptAShardsAddressForItsName(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            String a = cluster.members("a").getFirst();
+            String b = "b/" + cluster.members("b").getFirst();
+            try (MongoClient client = cluster.client()) {
+                Admin admin = new Admin(client);
+                MongoDatabase config = client.getDatabase("config");
+                admin.run(new Document("enableSharding", "d").append("primaryShard", a));
+                assertThat(config.getCollection("databases").distinct("primary", String.class))
+                        .containsExactly("a");
+                admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+                admin.run(new Document("moveChunk", "d.c").append("find", FIRST).append("to", b));
+                admin.run(new Document("movePrimary", "d").append("to", b));
+                assertThat(config.getCollection("chunks").distinct("shard", String.class))
+                        .contains("b")
+                        .isSubsetOf("a", "b");
+                assertThat(config.getCollection("databases").distinct("primary", String.class))
+                        .containsExactly("b");
+                assertThat(admin.run(new Document("removeShard", a))).containsEntry("shard", "a");
+            }
+        }
+    }
 }

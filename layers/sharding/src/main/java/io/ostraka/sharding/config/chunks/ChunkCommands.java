@@ -291,9 +291,7 @@ public final class ChunkCommands {
     private BsonDocument moveChunk(MoveRequest request, Operation operation) {
         long started = services.clock().nanos();
         ChunkRow row = chunk(request.namespace, request.target, MOVE_CHUNK_FIND_WITHOUT_KEY);
-        ShardId to = row.shard().equals(request.to)
-                ? request.to
-                : services.catalog().taker(request.to).id();
+        ShardId to = recipient(row, request.to);
         new Colocation(services, moves)
                 .move(request.namespace, row.min(), row.max(), to, request.waitForDelete, operation);
         return new BsonDocument("millis", new BsonInt64((services.clock().nanos() - started) / 1_000_000));
@@ -330,10 +328,13 @@ public final class ChunkCommands {
         } else if (request.max.isEmpty()) {
             max = chunkful(request.namespace, row, min, max, false, operation).orElse(max);
         }
-        ShardId to = row.shard().equals(request.to)
-                ? request.to
-                : services.catalog().taker(request.to).id();
+        ShardId to = recipient(row, request.to);
         new Colocation(services, moves).move(request.namespace, min, max, to, request.waitForDelete, operation);
         return new BsonDocument();
+    }
+
+    private ShardId recipient(ChunkRow chunk, ShardId given) {
+        ShardId to = services.catalog().resolve(given);
+        return chunk.shard().equals(to) ? to : services.catalog().taker(to).id();
     }
 }

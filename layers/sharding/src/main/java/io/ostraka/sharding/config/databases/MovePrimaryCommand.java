@@ -48,10 +48,11 @@ public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand
         DatabaseRow row = services.catalog()
                 .database(request.database)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", request.database));
-        if (row.primary().equals(request.to)) {
-            return RawDocument.of(new BsonDocument("primary", new BsonString(request.to.name())));
+        ShardId named = services.catalog().resolve(request.to);
+        if (row.primary().equals(named)) {
+            return RawDocument.of(new BsonDocument("primary", new BsonString(named.name())));
         }
-        ShardId to = services.catalog().taker(request.to).id();
+        ShardId to = services.catalog().taker(named).id();
         services.log(
                 "movePrimary.start",
                 request.database,

@@ -101,7 +101,9 @@ public final class MoveCollectionCommands {
 
     private BsonDocument move(Request request, Operation operation) {
         check(request.namespace);
-        ShardId to = services.catalog().shard(request.to.orElseThrow()).id();
+        ShardId to = services.catalog()
+                .shard(services.catalog().resolve(request.to.orElseThrow()))
+                .id();
         BsonDocument body = body(Purpose.MOVE, Optional.of(to));
         Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
         if (ended.isPresent()) {
@@ -205,7 +207,9 @@ public final class MoveCollectionCommands {
 
     private BsonDocument unshard(Request request, Operation operation) {
         check(request.namespace);
-        Optional<ShardId> to = request.to.map(id -> services.catalog().shard(id).id());
+        Optional<ShardId> to = request.to
+                .map(services.catalog()::resolve)
+                .map(id -> services.catalog().shard(id).id());
         BsonDocument body = body(Purpose.UNSHARD, to);
         Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
         if (ended.isPresent()) {

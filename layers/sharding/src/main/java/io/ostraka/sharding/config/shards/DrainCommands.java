@@ -52,7 +52,7 @@ public final class DrainCommands {
                 ShardingSpecs.REMOVE_SHARD
                         .forwarded()
                         .withParser(fields -> new ShardId(fields.ownString()))
-                        .handle((id, operation) -> remove(id, operation)),
+                        .handle((id, operation) -> remove(services.catalog().resolve(id), operation)),
                 ShardingSpecs.TRANSITION_TO_DEDICATED_CONFIG_SERVER
                         .forwarded()
                         .withParser(_ -> ShardId.CONFIG)
@@ -76,11 +76,11 @@ public final class DrainCommands {
                         .handle(this::status));
     }
 
-    private static Command<?> step(CommandSpec<Fields> spec, BiConsumer<ShardId, Operation> rule) {
+    private Command<?> step(CommandSpec<Fields> spec, BiConsumer<ShardId, Operation> rule) {
         return spec.forwarded()
                 .withParser(fields -> new ShardId(fields.ownString()))
                 .handle((id, operation) -> {
-                    rule.accept(id, operation);
+                    rule.accept(services.catalog().resolve(id), operation);
                     return new BsonDocument();
                 });
     }
@@ -142,7 +142,7 @@ public final class DrainCommands {
     /** Of one shard, or of all that are draining: {@code {shards: {name: status …}}}. */
     private BsonDocument status(Optional<ShardId> id, Operation operation) {
         if (id.isPresent()) {
-            return status(services.catalog().shard(id.get()), operation);
+            return status(services.catalog().shard(services.catalog().resolve(id.get())), operation);
         }
         BsonDocument all = new BsonDocument();
         services.catalog().shards().stream()

@@ -93,10 +93,11 @@ public final class ShardCommands {
             }
             case "admin", "local" -> throw INVALID_OPTIONS.because("Database '%s' cannot be sharded", request.database);
             default -> {
+                Optional<ShardId> primary = request.primary.map(services.catalog()::resolve);
                 if (services.catalog().database(request.database).isEmpty()) {
-                    request.primary.ifPresent(shard -> services.catalog().taker(shard));
+                    primary.ifPresent(shard -> services.catalog().taker(shard));
                 }
-                DatabaseRow ignored = services.catalog().createDatabase(request.database, request.primary);
+                DatabaseRow ignored = services.catalog().createDatabase(request.database, primary);
             }
         }
         return new BsonDocument();
