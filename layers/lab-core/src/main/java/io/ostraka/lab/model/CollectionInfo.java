@@ -3,7 +3,9 @@ package io.ostraka.lab.model;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -48,7 +50,9 @@ public record CollectionInfo(
         return indexes.stream()
                 .filter(index -> index.getDocument("key").size() == 1
                         && index.getDocument("key").isNumber(field))
-                .findFirst();
+                // Prefer the index that serves the most lookups.
+                .min(Comparator.comparing((BsonDocument index) -> index.containsKey("partialFilterExpression"))
+                        .thenComparing(index -> !Objects.equals(index.get("collation"), options.get("collation"))));
     }
 
     /** Returns whether adopting a key requires leaving a colocation group. */

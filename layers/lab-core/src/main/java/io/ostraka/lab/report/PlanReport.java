@@ -216,6 +216,15 @@ public final class PlanReport extends Report {
                     "globalIndexes",
                     choice.lookupIndexes().stream()
                             .map(index -> new Document("key", index.key())
+                                    .append(
+                                            "name",
+                                            collection
+                                                    .analysis()
+                                                    .data()
+                                                    .collection()
+                                                    .indexOn(index.field())
+                                                    .map(existing -> existing.get("name"))
+                                                    .orElse(null))
                                     .append("servedShare", JsonReport.round(index.servedShare()))
                                     .append("writeShare", JsonReport.round(index.writeShare())))
                             .toList());

@@ -201,11 +201,15 @@ class SyncSafetyTest {
     @Test
     void aPlanChangesTheSharding(@TempDir Path directory) throws IOException {
         source.run("{insert: 'lines', documents: [{user: 1, sku: 5}]}");
+        source.run("""
+        {createIndexes: 'lines', indexes: [{name: 'a', key: {sku: 1}, partialFilterExpression: {open: true}},
+          {name: 'b', key: {sku: 1}}, {name: 'c', key: {code: 1}, unique: true, sparse: true, hidden: true}]}""");
         String plan = Files.writeString(directory.resolve("plan.json"), """
         {database: "shop", target: "ostraka", collections: [
           {namespace: "shop.users", shard: true, key: {_id: 1}, globalUniqueIndexes: true, reason: "text",
            zones: [{zone: "EU", min: {_id: 2}, max: {_id: {$maxKey: 1}}}]},
-          {namespace: "shop.lines", shard: true, key: {user: 1}, colocateWith: "shop.users", globalIndexes: [{key: {sku: 1}}]}]}
+          {namespace: "shop.lines", shard: true, key: {user: 1}, colocateWith: "shop.users",
+           globalUniqueIndexes: true, globalIndexes: [{key: {sku: 1}, name: "b"}]}]}
         """).toString();
         assertThat(source.start("", target, "--plan", plan).exitsWith(1)).contains("zone 'EU'");
         target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
@@ -218,6 +222,10 @@ class SyncSafetyTest {
             for (String name : List.of("users", "lines")) {
                 assertThat(target.collection(name).listIndexes()).anyMatch(index -> index.containsKey("global"));
             }
+            assertThat(target.collection("lines").listIndexes())
+                    .filteredOn(index -> index.containsKey("global"))
+                    .extracting(index -> index.getString("name"))
+                    .containsExactlyInAnyOrder("b", "c");
             MongoDatabase config = target.client.getDatabase("config");
             assertThat(config.getCollection("collections")
                             .find(doc("_id", "shop.lines"))

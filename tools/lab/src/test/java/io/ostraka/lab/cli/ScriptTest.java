@@ -143,6 +143,21 @@ class ScriptTest {
     }
 
     @Test
+    void convertsTheFullIndexRatherThanAPartialOne() throws IOException {
+        String metadata =
+                "{indexes: [{name: 'some', key: {t: 1}, partialFilterExpression: {open: true}}, {name: 'all', key: {t: 1}}]}";
+        StringBuilder log = new StringBuilder("{insert: 'c'}\n");
+        for (int i = 0; i < 200; i++) {
+            UUID id = UUID.nameUUIDFromBytes(new byte[] {(byte) i, 0});
+            log.append(
+                    "{find: 'c', filter: " + (i % 3 == 0 ? "{t: {$date: " + i + "}}" : "{_id: '" + id + "'}") + "}\n");
+        }
+        assertThat(plan(metadata, log.toString(), "ostraka", "--shards=8").out())
+                .contains("\"name\": \"all\"")
+                .doesNotContain("partialFilterExpression");
+    }
+
+    @Test
     void leavesTheTargetOfOutUnsharded() throws IOException {
         assertThat(script("{}", "{aggregate: 'other', pipeline: [{$out: 'c'}]}", "--shards=2"))
                 .doesNotContain("shardCollection");

@@ -74,7 +74,7 @@ public final class PlanFile {
                         listed.getBoolean("globalUniqueIndexes", BsonBoolean.FALSE),
                         "globalIndexes",
                         documents(listed, "globalIndexes").stream()
-                                .map(index -> doc("key", index.getDocument("key")))
+                                .map(PlanFile::globalIndex)
                                 .toList(),
                         "zones",
                         documents(listed, "zones").stream()
@@ -86,5 +86,11 @@ public final class PlanFile {
                                         "max",
                                         zone.getDocument("max")))
                                 .toList()));
+    }
+
+    /** The name selects among the source's indexes with this key. */
+    private static BsonDocument globalIndex(BsonDocument listed) {
+        BsonDocument index = doc("key", listed.getDocument("key"));
+        return listed.isString("name") ? index.append("name", listed.getString("name")) : index;
     }
 }

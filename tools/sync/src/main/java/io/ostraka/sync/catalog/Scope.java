@@ -121,8 +121,12 @@ public final class Scope {
         for (BsonDocument planned : documents(placement.fields(), "globalIndexes")) {
             BsonDocument key = planned.getDocument("key");
             BsonDocument index = indexes.stream()
-                    .filter(each -> Indexes.sameKey(each.getDocument("key"), key))
+                    .filter(each -> each.getString("name").equals(planned.get("name"))
+                            && each.getDocument("key").keySet().equals(key.keySet()))
                     .findFirst()
+                    .or(() -> indexes.stream()
+                            .filter(each -> Indexes.sameKey(each.getDocument("key"), key))
+                            .findFirst())
                     .orElseGet(() -> {
                         indexes.add(doc(
                                 "key",
@@ -136,6 +140,8 @@ public final class Scope {
                     });
             index.putIfAbsent("global", BsonBoolean.TRUE);
         }
+        // A global index cannot be hidden.
+        indexes.stream().filter(index -> index.containsKey("global")).forEach(index -> index.remove("hidden"));
         return indexes;
     }
 
