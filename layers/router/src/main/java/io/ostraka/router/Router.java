@@ -223,7 +223,7 @@ public final class Router implements AutoCloseable {
     private CommonCommands.Parts common(Parts parts, Operations operations, SessionTerminator sessions) {
         List<Parameters.Parameter> parameters = new ArrayList<>(Parameters.common());
         parameters.addAll(parts.parameters());
-        parameters.addAll(HedgingParameters.of(services.gather().hedging()));
+        parameters.addAll(ReadRoutingParameters.of(services.gather().readRouting()));
         RunContext context =
                 new RunContext(0, services.time().clusterTime(), () -> {}, parts.random(), QueryLimits.DEFAULT);
         return new CommonCommands.Parts(
@@ -265,7 +265,9 @@ public final class Router implements AutoCloseable {
                 () -> new BsonDocument(
                                 "numHostsTargeted", services.gather().targets().toBson())
                         .append("catalogCache", services.cache().statistics()));
-        sections.put("hedgingMetrics", () -> services.gather().hedging().statistics());
+        sections.put(
+                "hedgingMetrics",
+                () -> services.gather().readRouting().hedging().statistics());
         return sections;
     }
 

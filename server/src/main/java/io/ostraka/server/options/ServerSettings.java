@@ -152,11 +152,21 @@ public record ServerSettings(
                 oplog(given),
                 CacheSize.of(given),
                 given.number("verbose", 0, 0, 5),
-                given.values("setParameter"),
+                parameters(given),
                 withoutEffect(table, given),
                 shown(table, given),
                 HttpOptions.of(given.value("http-port"), given.value("http-bind-ip"), given.value("http-hosts")),
                 new SecurityOptions(given));
+    }
+
+    private static List<String> parameters(Given given) {
+        List<String> parameters = new ArrayList<>(given.values("setParameter"));
+        localThreshold(given).ifPresent(millis -> parameters.addFirst("localPingThresholdMs=" + millis));
+        return parameters;
+    }
+
+    private static Optional<String> localThreshold(Given given) {
+        return given.value("localThreshold").filter(text -> text.matches("\\d{1,9}"));
     }
 
     private static OplogTruncator.Limits oplog(Given given) {
@@ -273,6 +283,10 @@ public record ServerSettings(
 
     private static List<String> withoutEffect(OptionTable table, Given given) {
         List<String> sentences = new ArrayList<>(given.ignored());
+        // Earlier releases accept any value.
+        if (!localThreshold(given).equals(given.value("localThreshold"))) {
+            sentences.add("--localThreshold has no effect here: it must be 0 to 999999999 milliseconds");
+        }
         for (String flag : given.flags()) {
             Option option = table.flag(flag).orElseThrow();
             if (option.treatment() == Option.Treatment.WITHOUT_EFFECT) {

@@ -8,7 +8,7 @@ import io.ostraka.router.remote.Threads;
 import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.transaction.RoutedTransaction;
 import io.ostraka.router.transaction.RoutedTransactions;
-import io.ostraka.wire.replicaset.HedgedReads;
+import io.ostraka.wire.replicaset.ReadRouting;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +20,7 @@ public final class ScatterGather {
     private final Threads threads;
     private final RoutedTransactions transactions;
     private final ReadTimes times;
-    private final HedgedReads hedging = new HedgedReads();
+    private final ReadRouting readRouting = new ReadRouting();
     private final TargetCounters targets = new TargetCounters();
     private final BroadcastMonitor broadcasts = new BroadcastMonitor();
 
@@ -35,8 +35,8 @@ public final class ScatterGather {
         return times;
     }
 
-    public HedgedReads hedging() {
-        return hedging;
+    public ReadRouting readRouting() {
+        return readRouting;
     }
 
     public RoutedTransactions transactions() {
@@ -84,13 +84,13 @@ public final class ScatterGather {
      */
     private List<ShardAnswer> send(String database, List<ShardRequest> requests, Operation operation) {
         if (requests.size() == 1) {
-            return List.of(new ShardCall(shards, hedging, database, requests.getFirst(), operation).call());
+            return List.of(new ShardCall(shards, readRouting, database, requests.getFirst(), operation).call());
         }
         List<ShardCall> calls = new ArrayList<>(requests.size());
         try {
             boolean prompt = true;
             for (ShardRequest request : requests) {
-                calls.add(new ShardCall(shards, hedging, database, request, operation));
+                calls.add(new ShardCall(shards, readRouting, database, request, operation));
                 prompt &= calls.getLast().start();
             }
             Deadline wait = Deadline.in(operation.deadline().clock(), PROMPT_REPLY_MILLIS);

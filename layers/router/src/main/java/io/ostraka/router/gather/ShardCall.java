@@ -7,7 +7,7 @@ import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.client.StartedCommand;
-import io.ostraka.wire.replicaset.HedgedReads;
+import io.ostraka.wire.replicaset.ReadRouting;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,15 +19,15 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
     private record Started(ReplicaSetClient shard, StartedCommand command) {}
 
     private final Shards shards;
-    private final HedgedReads hedging;
+    private final ReadRouting readRouting;
     private final String database;
     private final ShardRequest request;
     private final Operation operation;
     private Optional<Started> started = Optional.empty();
 
-    ShardCall(Shards shards, HedgedReads hedging, String database, ShardRequest request, Operation operation) {
+    ShardCall(Shards shards, ReadRouting readRouting, String database, ShardRequest request, Operation operation) {
         this.shards = shards;
-        this.hedging = hedging;
+        this.readRouting = readRouting;
         this.database = database;
         this.request = request;
         this.operation = operation;
@@ -89,7 +89,7 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
                     shard.run(database, request.command(), request.sequences(), request.repeatable(), operation));
         }
         ReplicaSetClient.ReadReply read =
-                shard.read(database, request.command(), request.sequences(), hedging, operation);
+                shard.read(database, request.command(), request.sequences(), readRouting, operation);
         return new ShardAnswer.Done(request.shard(), read.host().map(shard::only), read.reply());
     }
 

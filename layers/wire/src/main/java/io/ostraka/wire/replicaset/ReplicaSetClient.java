@@ -202,15 +202,15 @@ public final class ReplicaSetClient {
                 && membersIn(hello).stream().noneMatch(host -> !host.equals(member) && hosts.contains(host));
     }
 
-    /** A hedged read refreshes the topology in the background, because a probe waits for the slowest member. */
+    /** A probe waits for the slowest member, so it starts before the topology is stale. A hedged read accepts an older one. */
     private ReplicaSetTopology topology(boolean hedge, Operation operation) {
         ReplicaSetTopology known = topology;
         Clock clock = operation.deadline().clock();
-        if (!known.isStale(clock)) {
+        if (!known.isDueForRefresh(clock)) {
             return known;
         }
         TopologyProbe running = startProbe(clock);
-        return hedge && !known.isExpired(clock) ? known : running.await(operation);
+        return (hedge ? known.isExpired(clock) : known.isStale(clock)) ? running.await(operation) : known;
     }
 
     private synchronized TopologyProbe startProbe(Clock clock) {
@@ -262,8 +262,9 @@ public final class ReplicaSetClient {
             String database,
             RawDocument command,
             Map<String, List<RawDocument>> sequences,
-            HedgedReads hedging,
+            ReadRouting routing,
             Operation operation) {
+        HedgedReads hedging = routing.hedging();
         ReadPreference preference = ReadPreference.of(operation).orElse(null);
         boolean hedge = preference != null && hedging.select(preference, command);
         if (preference == null || hosts.size() == 1) {
@@ -277,7 +278,8 @@ public final class ReplicaSetClient {
         Deadline selection = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
         while (true) {
             ReplicaSetTopology known = topology(hedge, operation);
-            List<String> candidates = known.candidates(preference, rotation.getAndIncrement());
+            List<String> candidates =
+                    known.candidates(preference, routing.latencyWindowMillis(), rotation.getAndIncrement());
             for (String member : candidates) {
                 try {
                     if (hedge && member.equals(candidates.getFirst()) && known.canHedge(candidates, preference)) {

@@ -27,9 +27,6 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     private static final long MAX_AGE_NANOS = 2_000_000_000L;
     static final long PROBE_TIMEOUT_MILLIS = 2_000;
 
-    /** Members within this much of the shortest round trip are equally near. */
-    private static final long LATENCY_WINDOW_MILLIS = 15;
-
     record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
 
     /** Returns a member's state, or empty if it cannot serve reads. */
@@ -69,6 +66,10 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
         }
     }
 
+    boolean isDueForRefresh(Clock clock) {
+        return members.isEmpty() || clock.nanos() - atNanos >= MAX_AGE_NANOS / 2;
+    }
+
     boolean isStale(Clock clock) {
         return members.isEmpty() || clock.nanos() - atNanos >= MAX_AGE_NANOS;
     }
@@ -99,7 +100,7 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     }
 
     /** Returns the members that satisfy a read preference, best first. */
-    List<String> candidates(ReadPreference read, int turn) {
+    List<String> candidates(ReadPreference read, long windowMillis, int turn) {
         Optional<MemberState> primary =
                 members.stream().filter(MemberState::primary).findFirst();
         List<MemberState> secondaries = members.stream()
@@ -111,17 +112,17 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
             case PRIMARY -> primary.ifPresent(member -> chosen.add(member.host()));
             case PRIMARYPREFERRED -> {
                 primary.ifPresent(member -> chosen.add(member.host()));
-                chosen.addAll(tagged(secondaries, read, turn));
+                chosen.addAll(tagged(secondaries, read, windowMillis, turn));
             }
-            case SECONDARY -> chosen.addAll(tagged(secondaries, read, turn));
+            case SECONDARY -> chosen.addAll(tagged(secondaries, read, windowMillis, turn));
             case SECONDARYPREFERRED -> {
-                chosen.addAll(tagged(secondaries, read, turn));
+                chosen.addAll(tagged(secondaries, read, windowMillis, turn));
                 primary.ifPresent(member -> chosen.add(member.host()));
             }
             case NEAREST -> {
                 List<MemberState> all = new ArrayList<>(secondaries);
                 primary.ifPresent(all::add);
-                chosen.addAll(tagged(all, read, turn));
+                chosen.addAll(tagged(all, read, windowMillis, turn));
             }
         }
         return chosen;
@@ -138,30 +139,26 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     }
 
     /** Returns the members of the first tag set that matches any, rotated to spread the load. */
-    private static List<String> tagged(List<MemberState> members, ReadPreference read, int turn) {
+    private static List<String> tagged(List<MemberState> members, ReadPreference read, long windowMillis, int turn) {
         List<BsonDocument> sets = read.tags().isEmpty() ? List.of(new BsonDocument()) : read.tags();
         for (BsonDocument set : sets) {
             List<MemberState> matching = members.stream()
                     .filter(member -> member.tags().entrySet().containsAll(set.entrySet()))
                     .toList();
             if (!matching.isEmpty()) {
-                return rotated(matching, read, turn);
+                return rotated(matching, windowMillis, turn);
             }
         }
         return List.of();
     }
 
-    /** For {@code nearest}, only the near members take turns, and the others follow as fallbacks. */
-    private static List<String> rotated(List<MemberState> members, ReadPreference read, int turn) {
+    /** The near members take turns, and the others follow as fallbacks. */
+    private static List<String> rotated(List<MemberState> members, long windowMillis, int turn) {
         List<MemberState> order = new ArrayList<>(members);
-        int preferred = order.size();
-        if (read.mode() == ReadPreference.Mode.NEAREST) {
-            order.sort(Comparator.comparingLong(MemberState::pingMillis));
-            long limit = order.getFirst().pingMillis() + LATENCY_WINDOW_MILLIS;
-            preferred = (int) order.stream()
-                    .filter(member -> member.pingMillis() <= limit)
-                    .count();
-        }
+        order.sort(Comparator.comparingLong(MemberState::pingMillis));
+        long limit = order.getFirst().pingMillis() + windowMillis;
+        int preferred = (int)
+                order.stream().filter(member -> member.pingMillis() <= limit).count();
         Collections.rotate(order.subList(0, preferred), turn);
         return order.stream().map(MemberState::host).toList();
     }

@@ -57,9 +57,12 @@ class MemberSelectionTest {
     }
 
     @Test
-    void nearestAvoidsADistantMember() {
+    void readsAvoidAMemberOutsideTheLatencyWindow() {
         delay(members.getLast(), "hello", 500);
         Awaiting.await(() -> avoidsLaggingMember("{mode: 'nearest'}"));
+        Awaiting.await(() -> avoidsLaggingMember("{mode: 'secondary'}"));
+        widenLatencyWindow();
+        Awaiting.await(() -> !avoidsLaggingMember("{mode: 'secondary'}"));
     }
 
     @Test
@@ -73,6 +76,7 @@ class MemberSelectionTest {
 
     @Test
     void maxStalenessAppliesWithoutAPrimary() {
+        widenLatencyWindow();
         Awaiting.await(Duration.ofMinutes(3), () -> {
             run(router, "{update: 'c', updates: [{q: {}, u: {$inc: {n: 1}}}]}");
             return lastWriteMillis(members.get(1)) - lastWriteMillis(members.getLast()) > 90_000;
@@ -105,5 +109,9 @@ class MemberSelectionTest {
 
     private static void run(Server server, String command) {
         assertThat(server.run(command)).doesNotContainKey("errmsg");
+    }
+
+    private void widenLatencyWindow() {
+        run(router, "{setParameter: 1, localPingThresholdMs: 60000, $db: 'admin'}");
     }
 }

@@ -26,6 +26,7 @@ class HedgedReadsTest {
             try (Server router = new Server("mongodb://" + cluster.router(), "d");
                     Server slow = new Server("mongodb://" + secondary(cluster), "admin")) {
                 router.run("{insert: 'c', documents: [{_id: 1}, {_id: 2}, {_id: 3}], writeConcern: {w: 3}}");
+                router.run("{setParameter: 1, localPingThresholdMs: 60000, $db: 'admin'}");
                 router.run("{setParameter: 1, maxTimeMSForHedgedReads: 0, $db: 'admin'}");
                 assertThat(
                                 slow.run(

@@ -3,20 +3,28 @@ package io.ostraka.router;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.replicaset.HedgedReads;
+import io.ostraka.wire.replicaset.ReadRouting;
 import java.util.List;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
-/** The server parameters of hedged reads. */
+/** The server parameters of member selection and hedged reads. */
 @NullMarked
-final class HedgingParameters {
+final class ReadRoutingParameters {
     private static final BsonString ON = new BsonString("on");
     private static final BsonString OFF = new BsonString("off");
 
-    private HedgingParameters() {}
+    private ReadRoutingParameters() {}
 
-    static List<Parameters.Parameter> of(HedgedReads hedging) {
+    static List<Parameters.Parameter> of(ReadRouting routing) {
+        HedgedReads hedging = routing.hedging();
         return List.of(
+                Parameters.Parameter.number(
+                        "localPingThresholdMs",
+                        routing.latencyWindowMillis(),
+                        0,
+                        Integer.MAX_VALUE,
+                        routing::setLatencyWindowMillis),
                 Parameters.Parameter.number(
                         "maxTimeMSForHedgedReads",
                         hedging.timeoutMillis(),
