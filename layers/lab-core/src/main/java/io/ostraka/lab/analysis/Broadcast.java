@@ -60,7 +60,7 @@ public record Broadcast(String shape, double share, String advice, Set<String> i
     private static String advice(Query query, ShardKey key, String reason) {
         FieldPath leading = FieldPath.of(key.fields().getFirst());
         if (query.assignments().values().containsKey(leading) && !query.modifies(leading)) {
-            return "add " + Formats.name(leading.text()) + " to the filter; the update already has its value";
+            return "add " + Formats.name(leading.text()) + " to the filter, with its value before the update";
         }
         return query.join().isPresent() ? "also join on " + Formats.name(leading.text()) : reason;
     }

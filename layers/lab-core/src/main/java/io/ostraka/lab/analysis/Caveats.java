@@ -4,6 +4,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
+import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
 import java.util.ArrayList;
@@ -30,6 +31,10 @@ final class Caveats {
             notes.add("The query sample is small: shares can be off by "
                     + Math.round(100 / Math.sqrt(data.queries().size())) + " percentage points.");
         }
+        if (data.indirectUses().contains(Dataset.IndirectUse.UNSAMPLED_VIEW)) {
+            notes.add(
+                    "The collection has views, and sampled queries can omit their reads. If the application uses them, pass a log with --queries.");
+        }
         long needed = (long) MIN_DOCUMENTS_PER_SHARD * scenario.shards();
         if (documents.size() < needed) {
             notes.add("The document sample is too small for " + scenario.shards()
@@ -39,6 +44,11 @@ final class Caveats {
         if (data.inserts() == 0 && !data.queries().isEmpty()) {
             notes.add(
                     "The workload shows no inserts, so each key is rated by the worse of 20% and 80% inserts. A log or a profile that includes them would settle this.");
+        }
+        if (scenario.target() == Product.OSTRAKA
+                && data.queries().stream().anyMatch(query -> query.flags().contains(Query.Flag.MAY_LAG))) {
+            notes.add(
+                    "Some queries read from secondaries, so no global index was counted for them. They could use one in a causally consistent session.");
         }
         if (data.collection().indexes().isEmpty() && !data.collection().isTimeSeries()) {
             notes.add(
@@ -52,7 +62,7 @@ final class Caveats {
         List<SampledDocument> documents = data.sample().documents();
         if (!data.collection().globalIndexes().isEmpty() && scenario.target() == Product.OSTRAKA) {
             notes.add(
-                    "A lookup by a global index counts on the shards of its entries and its documents, assuming reads from primaries.");
+                    "A lookup by a global index counts on the shards of its entries and its documents, assuming reads from primaries unless the log shows otherwise.");
         }
         double resolution = (double) scenario.bytes() / documents.size() * ValueStatistics.MIN_REPEATS;
         if (resolution > scenario.chunkBytes()) {

@@ -42,6 +42,7 @@ final class InsertionOrder {
     private final List<String> notes = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
     private final boolean declared;
+    private final boolean observedInserts;
     private Sample sample;
     private boolean certain;
 
@@ -50,10 +51,11 @@ final class InsertionOrder {
         profiles = FieldProfile.of(input);
         declared = time.isPresent();
         List<SampledDocument> recent = input.recentInserts();
-        sample = recent.size() < MIN_OBSERVED_INSERTS
-                        || Imports.sortField(recent, profiles.values()).isPresent()
-                ? input.withRecentInserts(List.of())
-                : input;
+        observedInserts = recent.size() >= MIN_OBSERVED_INSERTS;
+        sample =
+                !observedInserts || Imports.sortField(recent, profiles.values()).isPresent()
+                        ? input.withRecentInserts(List.of())
+                        : input;
         if (time.isPresent()) {
             sample = sample.withDocuments(byTime(time.get().text()));
             certain = true;
@@ -303,7 +305,10 @@ final class InsertionOrder {
             doubts.add(
                     "The insertion order is uncertain. Each key is rated by the worst of the plausible orders, starting from "
                             + basis
-                            + ". To settle it, name a creation time with --time, or use --uri while the application inserts.");
+                            + ". To settle it, name a creation time with --time"
+                            + (observedInserts
+                                    ? ". The server's latest inserts were ignored, because they could be an import."
+                                    : ", or use --uri while the application inserts."));
         }
     }
 

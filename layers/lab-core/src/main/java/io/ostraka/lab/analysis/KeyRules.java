@@ -29,7 +29,8 @@ public final class KeyRules {
     static Optional<String> violation(ShardKey key, Dataset data) {
         Sample sample = data.sample();
         CollectionInfo collection = data.collection();
-        if (data.outTarget() && collection.currentKey().isEmpty()) {
+        if (data.indirectUses().contains(Dataset.IndirectUse.OUT)
+                && collection.currentKey().isEmpty()) {
             return Optional.of(
                     "the workload writes it with $out, which fails on a sharded collection; use $merge first");
         }

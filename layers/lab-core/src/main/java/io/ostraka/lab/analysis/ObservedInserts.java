@@ -31,7 +31,8 @@ final class ObservedInserts {
             return sample;
         }
         List<SampledDocument> inserts = new ArrayList<>(sample.recentInserts());
-        if (key.isHashed(0) && !hasFrequentValue(inserts, FieldPath.of(leading), shards)) {
+        FieldPath path = FieldPath.of(leading);
+        if ((key.isHashed(0) || holdsRandomIds(sample, path)) && !hasFrequentValue(inserts, path, shards)) {
             // The end of a large batch can come from a single shard, so the newest sampled documents replace it.
             int count = sample.documents().size();
             return sample.withRecentInserts(
@@ -39,6 +40,12 @@ final class ObservedInserts {
         }
         Collections.shuffle(inserts, new SplittableRandom(1));
         return sample.withRecentInserts(inserts);
+    }
+
+    private static boolean holdsRandomIds(Sample sample, FieldPath path) {
+        FieldProfile field =
+                FieldProfile.of(sample.withDocuments(sample.recentInserts())).get(path.text());
+        return field != null && field.isRandom();
     }
 
     private static boolean hasFrequentValue(List<SampledDocument> inserts, FieldPath field, int shards) {

@@ -8,6 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.QueryRouting;
@@ -154,6 +155,16 @@ final class Scorer {
                             + " of the queries change a key field, which can move a document to another shard",
                     true);
         }
+        data.queries().stream()
+                .filter(query -> query.flags().contains(Query.Flag.MULTI)
+                        && measures.key().fields().stream().map(FieldPath::of).anyMatch(query::modifies))
+                .findFirst()
+                .ifPresent(
+                        query -> add(
+                                "failing updates",
+                                0.3,
+                                Formats.excerpt(query.shape())
+                                        + " has multi: true, so it fails if it changes a key field (update one document at a time)"));
         if (measures.rejectedUpsertShare() > 0) {
             add(
                     "failing upserts",
@@ -196,6 +207,16 @@ final class Scorer {
             add("unused field", 0.08, "no known query selects by " + Formats.name(leading));
         }
         CollectionInfo collection = data.collection();
+        if (data.indirectUses().contains(Dataset.IndirectUse.DEFAULT_MERGE)
+                && !collection.isShardedBy(key)
+                && !key.fields().stream()
+                        .allMatch(field -> FieldPath.of(field).first().equals("_id"))) {
+            add(
+                    "changed $merge",
+                    0.05,
+                    "a $merge without 'on' will also match by the shard key, and fails unless its documents have every key field",
+                    true);
+        }
         if (collection.currentKey().isPresent() && !collection.isShardedBy(key)) {
             boolean refines = collection.isRefinedBy(key);
             add(

@@ -31,6 +31,7 @@ import org.jspecify.annotations.NullMarked;
 final class UpdateEffects {
     private static final int MIN_COMPARISONS = 5;
     private static final int MAX_INDEXES = 8;
+    private static final double MAX_RETRY_SHARE = 0.2;
 
     /** Updates with one filter shape that set the same fields. Saves of whole objects form one group. */
     private record Group(String shape, Set<FieldPath> fields, FieldPath field) {}
@@ -39,13 +40,21 @@ final class UpdateEffects {
     private record Series(Map<FieldPath, BsonValue> filter, Set<FieldPath> fields) {}
 
     private static final class Evidence {
+        private int updates;
+        private int repetitions;
         private int compared;
         private int changed;
         private double credit = 0.5;
 
+        /** A few repetitions that change nothing may be retries, which do not show what the first attempt changed. */
+        boolean isSufficient(boolean save) {
+            boolean mayBeRetries = !save && changed == 0 && repetitions < MAX_RETRY_SHARE * updates;
+            return compared - (mayBeRetries ? repetitions : 0) >= MIN_COMPARISONS;
+        }
+
         /** Returns true for the observed share of calls. */
         boolean nextChanges(boolean save) {
-            if (compared < MIN_COMPARISONS && !save) {
+            if (!save && !isSufficient(save)) {
                 return true;
             }
             credit += (double) changed / Math.max(1, compared);
@@ -74,13 +83,16 @@ final class UpdateEffects {
             Map<FieldPath, BsonValue> values = query.assignments().values();
             Map<FieldPath, BsonValue> filter = values.isEmpty() ? Map.of() : FilterBounds.equalities(query.filter());
             if (!filter.isEmpty()) {
+                values.keySet().stream()
+                        .filter(path -> !path.first().equals("_id") && !filter.containsKey(path))
+                        .forEach(path -> evidence(query, path).updates++);
                 Map<FieldPath, BsonValue> next = latest.put(new Series(filter, groupFields(query)), values);
                 if (next != null && next.keySet().containsAll(values.keySet())) {
-                    compare(query, path -> next.getOrDefault(path, BsonNull.VALUE));
+                    compare(query, true, path -> next.getOrDefault(path, BsonNull.VALUE));
                 } else {
                     find(filter)
                             .filter(document -> isSave(query) || predates(document, values))
-                            .ifPresent(document -> compare(query, document::get));
+                            .ifPresent(document -> compare(query, false, document::get));
                 }
             }
         }
@@ -106,7 +118,7 @@ final class UpdateEffects {
         return evidence.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().fields.isEmpty() == saves
                         && entry.getKey().field.text().equals(field)
-                        && entry.getValue().compared < MIN_COMPARISONS);
+                        && !entry.getValue().isSufficient(saves));
     }
 
     private boolean isSave(Query query) {
@@ -131,7 +143,7 @@ final class UpdateEffects {
         return evidence.computeIfAbsent(new Group(query.shape(), groupFields(query), field), _ -> new Evidence());
     }
 
-    private void compare(Query query, Function<FieldPath, BsonValue> other) {
+    private void compare(Query query, boolean repetition, Function<FieldPath, BsonValue> other) {
         Map<FieldPath, BsonValue> values = query.assignments().values();
         Set<FieldPath> different = values.keySet().stream()
                 .filter(path -> !ValueOrder.equal(values.getOrDefault(path, BsonNull.VALUE), other.apply(path)))
@@ -141,6 +153,7 @@ final class UpdateEffects {
                 if (!path.first().equals("_id")) {
                     Evidence found = evidence(query, path);
                     found.compared++;
+                    found.repetitions += repetition ? 1 : 0;
                     found.changed += different.contains(path) ? 1 : 0;
                 }
             }

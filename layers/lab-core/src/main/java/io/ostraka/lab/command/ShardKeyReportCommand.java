@@ -17,6 +17,7 @@ import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.input.MultikeyIndexes;
 import io.ostraka.lab.input.NamespaceSelector;
 import io.ostraka.lab.input.QuerySampler;
+import io.ostraka.lab.input.Views;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.LabException;
@@ -186,6 +187,10 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
 
         private QuerySampler queries(Diagnostics diagnostics) {
             QuerySampler sampler = new QuerySampler(new NamespaceSelector(namespace, true), diagnostics);
+            sampler.reader()
+                    .useViews(Views.of(all(
+                            namespace.database(),
+                            new Document("listCollections", 1).append("filter", new Document("type", "view")))));
             scan(
                     "admin",
                     aggregate(

@@ -5,7 +5,6 @@ import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
 import java.util.Collection;
 import java.util.List;
-import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,10 +29,7 @@ final class CollectionWorkload {
         } else if (statement.truncated()) {
             incomplete++;
         } else if (!statement.isSampledJoin()) {
-            QueryParser.parse(
-                            statement.name(),
-                            statement.body(),
-                            statement.command().getDocument("let", new BsonDocument()))
+            QueryParser.parse(statement.name(), statement.body(), statement.command())
                     .ifPresent(query ->
                             queries.add(query, RawDocument.of(statement.body()).size()));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {

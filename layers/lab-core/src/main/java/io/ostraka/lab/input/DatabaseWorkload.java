@@ -48,7 +48,7 @@ public final class DatabaseWorkload {
         transactions.add(statement);
         if (!statement.repeated()) {
             workload.add(statement);
-            for (JoinParser.ForeignRead read : JoinParser.parse(statement)) {
+            for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views())) {
                 if (workloads.containsKey(read.collection())) {
                     workloads.get(read.collection()).add(read);
                     read.query().join().filter(_ -> statement.isSampledJoin()).ifPresent(sampledJoins::add);
@@ -61,7 +61,7 @@ public final class DatabaseWorkload {
         CollectionWorkload.noteBias(workloads.values(), reader, diagnostics);
         if (ignored > 0) {
             diagnostics.note(
-                    "Operations ignored because they use views, other databases or collections that are not in the input: "
+                    "Operations ignored because they use other databases, or collections or views that are not in the input: "
                             + Formats.count(ignored) + ".");
         }
     }
@@ -93,7 +93,7 @@ public final class DatabaseWorkload {
                 workload.queries(),
                 workload.total(),
                 workload.inserts(),
-                reader.isOutTarget(collection.namespace()),
+                reader.indirectUses(collection.namespace()),
                 Map.of(),
                 0,
                 List.of());

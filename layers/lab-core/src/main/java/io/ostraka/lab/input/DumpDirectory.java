@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** The collections of one database, as files that mongodump or mongoexport wrote. */
@@ -64,7 +65,10 @@ public final class DumpDirectory {
                 database,
                 collections,
                 excluded,
-                reader -> logs.forEach(log -> source.queries(log, reader)),
+                reader -> {
+                    reader.useViews(views(files(root, database), source));
+                    logs.forEach(log -> source.queries(log, reader));
+                },
                 (collection, sampler) -> source.documents(
                         Objects.requireNonNull(files.get(collection.namespace().collection())), sampler, checkAll),
                 sampleSize,
@@ -76,11 +80,39 @@ public final class DumpDirectory {
         if (!Files.isDirectory(root)) {
             throw new LabException(root + " is not a directory; --database reads the directory that mongodump wrote");
         }
-        try (Stream<Path> entries =
-                Files.list(Files.isDirectory(root.resolve(database)) ? root.resolve(database) : root)) {
+        return list(Files.isDirectory(root.resolve(database)) ? root.resolve(database) : root);
+    }
+
+    /** Reads the views of the dump that a collection's file belongs to, if any. */
+    public static Views viewsBeside(Path file, FileSource source) {
+        return FileSource.metadataFile(file.toAbsolutePath())
+                .map(Path::getParent)
+                .map(directory -> views(list(directory), source))
+                .orElse(Views.NONE);
+    }
+
+    /** A view is dumped as metadata without documents. */
+    private static Views views(List<Path> files, FileSource source) {
+        Map<String, BsonDocument> views = new HashMap<>();
+        for (Path file : files) {
+            Path data = file.resolveSibling(
+                    String.valueOf(file.getFileName()).replaceFirst("\\.metadata\\.json(\\.gz)?$", ".bson$1"));
+            if (!data.equals(file) && data.toFile().length() == 0) {
+                BsonDocument options =
+                        source.metadata(data, FileSource.guessNamespace(data)).options();
+                if (options.isString("viewOn")) {
+                    views.put(collectionOf(data), options);
+                }
+            }
+        }
+        return new Views(views);
+    }
+
+    private static List<Path> list(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(Files::isRegularFile).sorted().toList();
         } catch (IOException e) {
-            throw new LabException("cannot read " + root + ": " + e.getMessage(), e);
+            throw new LabException("cannot read " + directory + ": " + e.getMessage(), e);
         }
     }
 

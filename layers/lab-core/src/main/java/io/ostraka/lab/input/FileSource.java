@@ -51,7 +51,7 @@ public final class FileSource {
                 .replaceFirst("(?i)(\\.(bson|jsonl?|ndjson|txt|csv|tsv))?(\\.gz)?$", "");
     }
 
-    private static Optional<Path> metadataFile(Path file) {
+    static Optional<Path> metadataFile(Path file) {
         return Stream.of(".metadata.json", ".metadata.json.gz")
                 .map(suffix -> file.resolveSibling(stem(file) + suffix))
                 .filter(Files::exists)

@@ -1,15 +1,20 @@
 package io.ostraka.lab.input;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Join;
 import io.ostraka.lab.model.Query;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.router.target.JoinFilters;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Turns the joins of a logged aggregation into queries on the collections that they read. */
@@ -19,11 +24,12 @@ final class JoinParser {
 
     private JoinParser() {}
 
-    static List<ForeignRead> parse(LogReader.Statement statement) {
+    static List<ForeignRead> parse(LogReader.Statement statement, Views views) {
         if (statement.truncated()) {
             return List.of();
         }
         return JoinFilters.of(statement.collection(), statement.body().getArray("pipeline", new BsonArray())).stream()
+                .map(filter -> views.options().containsKey(filter.collection()) ? throughView(filter, views) : filter)
                 .map(filter -> {
                     // The router runs all joins of a transaction.
                     Join join = new Join(
@@ -40,7 +46,7 @@ final class JoinParser {
                             Optional.empty(),
                             Variables.NONE,
                             List.of(),
-                            false,
+                            QueryParser.readFlags(statement.command()),
                             Query.Assignments.NONE,
                             Optional.of(join));
                     return new ForeignRead(
@@ -49,5 +55,30 @@ final class JoinParser {
                             RawDocument.of(filter.example()).size() + shape.length());
                 })
                 .toList();
+    }
+
+    /** Keeps the conditions of a join with a view that reach the view's collection. */
+    private static JoinFilters.ForeignFilter throughView(JoinFilters.ForeignFilter join, Views views) {
+        Views.Read read = views.resolve(join.collection(), new BsonDocument("filter", join.constants()));
+        Filter constants = leadingFilter(read);
+        Filter all = leadingFilter(views.resolve(join.collection(), new BsonDocument("filter", join.example())));
+        List<String> fields = FilterBounds.equalities(all).keySet().stream()
+                .filter(path -> !FilterBounds.equalities(constants).containsKey(path))
+                .map(FieldPath::text)
+                .sorted()
+                .toList();
+        return new JoinFilters.ForeignFilter(
+                join.stage(),
+                join.source(),
+                read.collection(),
+                Optional.empty(),
+                fields,
+                FilterPrinter.print(constants));
+    }
+
+    private static Filter leadingFilter(Views.Read read) {
+        return QueryParser.parse("aggregate", read.body(), read.body())
+                .map(Query::filter)
+                .orElseGet(() -> new Filter.And(List.of()));
     }
 }

@@ -2,9 +2,13 @@ package io.ostraka.lab.input;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.lab.model.Dataset.IndirectUse;
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
@@ -12,6 +16,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Extracts statements from log entries, profiler entries, sampled queries and command documents. */
 @NullMarked
@@ -82,20 +87,32 @@ public final class LogReader {
     /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
     private final Set<String> loggedStatements = new HashSet<>();
 
-    private final Set<String> outTargets = new HashSet<>();
+    private final Map<String, Set<IndirectUse>> outTargets = new HashMap<>();
+    private boolean sampled;
     private boolean profiledWithoutSession;
     private long records;
     private long unattributed;
     private BsonDocument attributes = new BsonDocument();
     private boolean repeated;
+    private Views views = Views.NONE;
 
     LogReader(Consumer<Statement> sink) {
         this.sink = sink;
     }
 
+    /** Attributes the reads of these views in later records to their collections. */
+    public void useViews(Views known) {
+        views = known;
+    }
+
+    Views views() {
+        return views;
+    }
+
     public void add(BsonDocument record) {
         attributes = new BsonDocument();
         repeated = false;
+        sampled |= record.containsKey("cmdName");
         if (record.isString("msg")) {
             if (text(record, "msg").equals("Slow query")) {
                 addLogEntry(record);
@@ -200,11 +217,22 @@ public final class LogReader {
                 && command.get("pipeline") instanceof BsonArray stages
                 && !stages.isEmpty()
                 && stages.getLast() instanceof BsonDocument last) {
-            if (last.get("$out") instanceof BsonDocument target) {
-                outTargets.add(text(target, "db") + "." + text(target, "coll"));
-            } else if (last.isString("$out")) {
-                outTargets.add(database + "." + text(last, "$out"));
+            addOutput(database, last.get("$out"), IndirectUse.OUT);
+            BsonValue merge = last.get("$merge");
+            if (merge instanceof BsonDocument options) {
+                merge = options.containsKey("on") ? null : options.get("into");
             }
+            addOutput(database, merge, IndirectUse.DEFAULT_MERGE);
+        }
+    }
+
+    private void addOutput(String database, @Nullable BsonValue target, IndirectUse use) {
+        if (target instanceof BsonDocument full) {
+            addOutput(full.containsKey("db") ? text(full, "db") : database, full.get("coll"), use);
+        } else if (target instanceof BsonString name) {
+            outTargets
+                    .computeIfAbsent(database + "." + name.getValue(), _ -> EnumSet.noneOf(IndirectUse.class))
+                    .add(use);
         }
     }
 
@@ -224,11 +252,12 @@ public final class LogReader {
 
     private void addStatement(
             String name, String namespace, BsonDocument statement, BsonDocument command, boolean truncated) {
+        Views.Read read = views.resolve(namespace.substring(namespace.indexOf('.') + 1), statement);
         sink.accept(new Statement(
                 name,
                 databaseOf(namespace),
-                namespace.substring(namespace.indexOf('.') + 1),
-                statement,
+                read.collection(),
+                name.equals("join") ? statement : read.body(),
                 command,
                 attributes,
                 truncated,
@@ -253,8 +282,14 @@ public final class LogReader {
         return document.getString(field, EMPTY).getValue();
     }
 
-    boolean isOutTarget(Namespace namespace) {
-        return outTargets.contains(namespace.toString()) || outTargets.contains("." + namespace.collection());
+    Set<IndirectUse> indirectUses(Namespace namespace) {
+        Set<IndirectUse> uses = EnumSet.noneOf(IndirectUse.class);
+        uses.addAll(outTargets.getOrDefault(namespace.toString(), Set.of()));
+        uses.addAll(outTargets.getOrDefault("." + namespace.collection(), Set.of()));
+        if (sampled && views.anyOn(namespace.collection())) {
+            uses.add(IndirectUse.UNSAMPLED_VIEW);
+        }
+        return uses;
     }
 
     /** Returns whether the profiler recorded writes whose transaction, if any, is unknown. */

@@ -14,6 +14,7 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +26,7 @@ import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -38,7 +40,8 @@ final class QueryParser {
     private QueryParser() {}
 
     /** Returns the query, or nothing for an aggregation that reads no documents. */
-    static Optional<Query> parse(String name, BsonDocument statement, BsonDocument let) {
+    static Optional<Query> parse(String name, BsonDocument statement, BsonDocument command) {
+        BsonDocument let = command.getDocument("let", new BsonDocument());
         Variables variables = let.isEmpty()
                 ? Variables.NONE
                 : Variables.of(
@@ -87,9 +90,30 @@ final class QueryParser {
                 collation,
                 variables,
                 AssignedPaths.of(first(statement, "u", "updateMods", "update"), filter),
-                BsonBoolean.TRUE.equals(statement.get("multi")) && BsonBoolean.TRUE.equals(statement.get("upsert")),
+                write ? writeFlags(statement) : readFlags(command),
                 assignments(first(statement, "u", "updateMods", "update")),
                 Optional.empty()));
+    }
+
+    private static Set<Query.Flag> writeFlags(BsonDocument statement) {
+        Set<Query.Flag> flags = EnumSet.noneOf(Query.Flag.class);
+        if (BsonBoolean.TRUE.equals(statement.get("multi"))) {
+            flags.add(Query.Flag.MULTI);
+        }
+        if (BsonBoolean.TRUE.equals(statement.get("upsert"))) {
+            flags.add(Query.Flag.UPSERT);
+        }
+        return flags;
+    }
+
+    static Set<Query.Flag> readFlags(BsonDocument command) {
+        BsonDocument concern = first(command, "readConcern").asDocument();
+        // A direct connection sends primaryPreferred in place of primary.
+        boolean secondary = first(command, "$readPreference").asDocument().get("mode") instanceof BsonString mode
+                && !mode.getValue().startsWith("primary");
+        boolean snapshot =
+                concern.containsKey("afterClusterTime") || new BsonString("snapshot").equals(concern.get("level"));
+        return secondary && !snapshot ? Set.of(Query.Flag.MAY_LAG) : Set.of();
     }
 
     private static Query.Assignments assignments(BsonValue update) {

@@ -52,7 +52,7 @@ public final class QuerySampler {
         if (used) {
             workload.add(statement);
         }
-        for (JoinParser.ForeignRead read : JoinParser.parse(statement)) {
+        for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views())) {
             if (selector.isChosen(statement.database(), read.collection())
                     && selects(statement.database(), read.collection())) {
                 workload.add(read);
@@ -89,7 +89,7 @@ public final class QuerySampler {
                 workload.queries(),
                 workload.total(),
                 workload.inserts(),
-                reader.isOutTarget(collection.namespace()),
+                reader.indirectUses(collection.namespace()),
                 own,
                 diagnostics.skipped(),
                 diagnostics.notes());

@@ -2,6 +2,7 @@ package io.ostraka.lab.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param totalQueries the number of queries that {@code queries} was drawn from
  * @param inserts the number of documents inserted beside these queries; zero if the source records no inserts
- * @param outTarget whether an aggregation replaces the collection with {@code $out}
  * @param transactions the logged transactions that use the collection, counted by shape
  * @param skippedRecords the number of unreadable lines or records
  * @param notes limits of the input that the report must state
@@ -21,18 +21,36 @@ public record Dataset(
         List<Query> queries,
         long totalQueries,
         long inserts,
-        boolean outTarget,
+        Set<IndirectUse> indirectUses,
         Map<TransactionShape, Long> transactions,
         long skippedRecords,
         List<String> notes) {
 
+    /** A use of the collection that its queries do not show. */
+    public enum IndirectUse {
+        /** An aggregation replaces it with {@code $out}. */
+        OUT,
+        /** An aggregation writes it with a {@code $merge} that has no {@code on}. */
+        DEFAULT_MERGE,
+        /** It has a view, whose reads the query analyzer's samples can lack. */
+        UNSAMPLED_VIEW
+    }
+
     public Dataset with(Sample documents, List<Query> workload) {
         return new Dataset(
-                collection, documents, workload, totalQueries, inserts, outTarget, transactions, skippedRecords, notes);
+                collection,
+                documents,
+                workload,
+                totalQueries,
+                inserts,
+                indirectUses,
+                transactions,
+                skippedRecords,
+                notes);
     }
 
     public Dataset withCollection(CollectionInfo replacement) {
         return new Dataset(
-                replacement, sample, queries, totalQueries, inserts, outTarget, transactions, skippedRecords, notes);
+                replacement, sample, queries, totalQueries, inserts, indirectUses, transactions, skippedRecords, notes);
     }
 }

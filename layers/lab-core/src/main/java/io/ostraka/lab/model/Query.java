@@ -8,6 +8,7 @@ import io.ostraka.query.filter.Filter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.NullMarked;
  * @param shape the operation, filter and sort without their values
  * @param sort the sort fields
  * @param modified the paths that an update may change
- * @param multiUpsert whether this is an upsert with {@code multi: true}, which needs the whole shard key
  * @param join the stage that sends this query, if it is part of an aggregation on some collection
  */
 @NullMarked
@@ -30,9 +30,21 @@ public record Query(
         Optional<RawDocument> collation,
         Variables variables,
         List<FieldPath> modified,
-        boolean multiUpsert,
+        Set<Flag> flags,
         Assignments assignments,
         Optional<Join> join) {
+
+    public enum Flag {
+        MULTI,
+        UPSERT,
+        /** A read from secondaries without a common snapshot, which cannot use a global index. */
+        MAY_LAG
+    }
+
+    /** Returns whether this is an upsert with {@code multi: true}, which needs the whole shard key. */
+    public boolean multiUpsert() {
+        return flags.contains(Flag.MULTI) && flags.contains(Flag.UPSERT);
+    }
 
     /**
      * The short scalar constants that an update stores.
@@ -44,12 +56,11 @@ public record Query(
     }
 
     public Query withFilter(Filter replacement) {
-        return new Query(
-                shape, write, replacement, sort, collation, variables, modified, multiUpsert, assignments, join);
+        return new Query(shape, write, replacement, sort, collation, variables, modified, flags, assignments, join);
     }
 
     public Query withModified(List<FieldPath> paths) {
-        return new Query(shape, write, filter, sort, collation, variables, paths, multiUpsert, assignments, join);
+        return new Query(shape, write, filter, sort, collation, variables, paths, flags, assignments, join);
     }
 
     public boolean isDelete() {

@@ -181,6 +181,7 @@ final class Advice {
     static List<String> dominantValues(Analysis analysis, Candidate best) {
         String leading = best.key().fields().getFirst();
         Stream<String> queried = analysis.candidates().stream()
+                .filter(each -> each.measures().growth().table().shards().size() > 1)
                 .min(Comparator.comparingDouble(
                         each -> each.measures().routing().all().broadcastShare()))
                 .stream()

@@ -23,7 +23,7 @@ final class ScoreParts {
                         "uneven",
                         "Jumbo chunks, uneven data",
                         lost(candidate, Set.of("jumbo chunks", "large values", "uneven data"))),
-                new Part("updates", "Key updates", lost(candidate, Set.of("key updates")))));
+                new Part("updates", "Key updates", lost(candidate, Set.of("key updates", "failing updates")))));
         parts.add(new Part(
                 "other",
                 "Other",

@@ -91,6 +91,7 @@ final class ShellCommands {
         prepareIndex().ifPresent(lines::add);
         // A global index cannot be hidden.
         conflicts.forEach(index -> unhide(index).ifPresent(lines::add));
+        conflicts.forEach(index -> lines.addAll(finishUnique(index)));
         if (collection.currentKey().isEmpty()) {
             lines.add("db.adminCommand({shardCollection: " + arguments + collation
                     + (conflicts.isEmpty() ? "" : ", globalUniqueIndexes: true") + "});");
@@ -135,7 +136,13 @@ final class ShellCommands {
 
     private String makeGlobal(BsonDocument index) {
         BsonDocument options = index.clone().append("storageEngine", BsonDocument.parse("{ostraka: {global: true}}"));
-        options.keySet().removeAll(Set.of("v", "key", "ns", "background", "hidden"));
+        options.keySet().removeAll(Set.of("v", "key", "ns", "background", "hidden", "prepareUnique"));
+        if (index.containsKey("clustered")) {
+            options.keySet().retainAll(Set.of("name", "collation", "storageEngine"));
+        }
+        if (isPreparedUnique(index)) {
+            options.put("unique", BsonBoolean.TRUE);
+        }
         if (collection.collation().isPresent() && index.containsKey("name")) {
             // listIndexes omits the simple collation, but createIndex would inherit the collection's.
             options.putIfAbsent("collation", new BsonDocument("locale", new BsonString("simple")));
@@ -227,6 +234,24 @@ final class ShellCommands {
     String handle() {
         return "db.getSiblingDB(" + Formats.quote(collection.namespace().database()) + ").getCollection("
                 + Formats.quote(collection.namespace().collection()) + ")";
+    }
+
+    private static boolean isPreparedUnique(BsonDocument index) {
+        return BsonBoolean.TRUE.equals(index.get("prepareUnique"));
+    }
+
+    private List<String> finishUnique(BsonDocument index) {
+        if (!isPreparedUnique(index)) {
+            return List.of();
+        }
+        BsonDocument change = index.containsKey("name")
+                ? new BsonDocument("name", index.get("name"))
+                : new BsonDocument("keyPattern", index.getDocument("key"));
+        return List.of(
+                "// A prepareUnique index cannot be global. Making it unique fails if it still has duplicates.",
+                "db.getSiblingDB(" + Formats.quote(collection.namespace().database()) + ").runCommand({collMod: "
+                        + Formats.quote(collection.namespace().collection()) + ", index: "
+                        + literal(change.append("unique", BsonBoolean.TRUE)) + "});");
     }
 
     private Optional<String> unhide(BsonDocument index) {

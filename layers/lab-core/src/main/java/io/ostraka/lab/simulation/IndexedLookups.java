@@ -74,6 +74,9 @@ public final class IndexedLookups {
         IndexedLookups lookups = new IndexedLookups();
         Map<List<String>, Double> owners = new HashMap<>();
         for (Query query : data.queries()) {
+            if (query.flags().contains(Query.Flag.MAY_LAG)) {
+                continue;
+            }
             Collation collation = Collation.of(query.collation().or(collection::collation));
             GlobalIndexBounds.choose(indexes, query.filter(), collation).ifPresent(bounds -> {
                 double perValue = 1
@@ -94,6 +97,10 @@ public final class IndexedLookups {
     private static GlobalIndex asReadable(BsonDocument spec, CollectionInfo collection) {
         BsonDocument local = spec.clone();
         local.keySet().retainAll(Set.of("key", "unique", "sparse", "partialFilterExpression", "collation"));
+        if (spec.containsKey("clustered")) {
+            // A clustered _id index is listed as unique, which an index specification cannot state.
+            local.remove("unique");
+        }
         local.put("name", new BsonString("global"));
         if (local.get("collation") instanceof BsonDocument collation) {
             // listIndexes reports MongoDB's ICU version, not the one that built the entries.

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -89,7 +90,11 @@ public final class GlobalIndexLookup {
                     .flatMap(_ -> Targeter.suggestGlobalIndex(routing, filter))
                     .map(key -> new BsonDocument("suggestedGlobalIndex", key))
                     .orElseGet(BsonDocument::new);
-            return new Target(target.shards(), target.whyUntargeted(), Optional.empty(), advice);
+            return new Target(
+                    target.shards(),
+                    target.whyUntargeted().map(reason -> reason + partialIndexNote(filter, collation)),
+                    Optional.empty(),
+                    advice);
         }
         if (mayLag(services.gather().times().causalSnapshot(operation))) {
             return withoutIndex(target);
@@ -108,6 +113,22 @@ public final class GlobalIndexLookup {
                                 .toList()))
                 .append("entriesRead", new BsonInt32(entriesRead));
         return new Target(owners, Optional.empty(), Optional.empty(), new BsonDocument("globalIndexLookup", lookup));
+    }
+
+    /** Names a global index that only its partial filter keeps from serving a query. */
+    private String partialIndexNote(Filter filter, Optional<RawDocument> collation) {
+        for (GlobalIndex index : routing.globalIndexes()) {
+            BsonDocument spec = index.spec().toBson().clone();
+            if (index.readable() && spec.remove("partialFilterExpression") instanceof BsonDocument partial) {
+                GlobalIndex full = new GlobalIndex(index.name(), RawDocument.of(spec), index.entries(), true, true);
+                if (GlobalIndexBounds.choose(List.of(full), filter, routing.collation(collation))
+                        .isPresent()) {
+                    return "; global index '" + index.name() + "' is not used because its partial filter "
+                            + partial.toJson() + " may exclude matches";
+                }
+            }
+        }
+        return "";
     }
 
     /** Without a common snapshot, a secondary can lack the entries of documents that another shard would return. */

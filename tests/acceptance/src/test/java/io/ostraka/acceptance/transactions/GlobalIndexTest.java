@@ -258,6 +258,13 @@ class GlobalIndexTest {
     }
 
     @Test
+    void explainNamesAPartialIndexThatMayOmitMatches() {
+        create("{key: {email: 1}, name: 'e', global: true, partialFilterExpression: {open: true}}");
+        assertThat(plan("{email: 15}").getString("whyBroadcast")).contains("global index 'e' is not used");
+        assertThat(plan("{name: 15}").getString("whyBroadcast")).doesNotContain("global index");
+    }
+
+    @Test
     void aValueIsUniqueAndItsLookupIsTargeted() {
         fill(30);
         assertThat(plan("{email: 15}")).containsEntry("suggestedGlobalIndex", new Document("email", 1));

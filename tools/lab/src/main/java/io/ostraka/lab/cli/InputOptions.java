@@ -188,6 +188,7 @@ final class InputOptions {
         NamespaceSelector selector = new NamespaceSelector(
                 collection == null ? FileSource.guessNamespace(file) : collection, collection != null);
         QuerySampler queries = new QuerySampler(selector, diagnostics);
+        queries.reader().useViews(DumpDirectory.viewsBeside(file, source));
         queryFiles.forEach(log -> source.queries(log, queries.reader()));
         DocumentSampler sampler = new DocumentSampler(sampleSize());
         return diagnostics.dataset(
@@ -229,6 +230,7 @@ final class InputOptions {
     }
 
     private void readQueries(LiveSource source, List<CollectionInfo> collections, LogReader reader, FileSource files) {
+        reader.useViews(source.views());
         queryFiles.forEach(log -> files.queries(log, reader));
         if (queryFiles.isEmpty()) {
             source.queries(collections, reader);

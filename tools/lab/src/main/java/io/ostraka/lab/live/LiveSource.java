@@ -17,6 +17,7 @@ import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.input.LogReader;
 import io.ostraka.lab.input.MultikeyIndexes;
+import io.ostraka.lab.input.Views;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
@@ -42,6 +43,11 @@ import org.jspecify.annotations.NullMarked;
 public final class LiveSource implements AutoCloseable {
     /** MongoDB's {@code $sample} sorts the whole collection unless it selects less than this share. */
     private static final double RANDOM_CURSOR_SHARE = 0.05;
+
+    /** A profile with fewer fast operations is too short, or has recorded only slow ones. */
+    private static final int MIN_FAST_OPERATIONS = 100;
+
+    private static final int FAST_MILLIS = 20;
 
     private final MongoClient client;
     private final MongoDatabase database;
@@ -88,6 +94,10 @@ public final class LiveSource implements AutoCloseable {
                 .filter(name -> !name.startsWith("system."))
                 .map(name -> metadata(new Namespace(database.getName(), name)))
                 .toList();
+    }
+
+    public Views views() {
+        return Views.of(database.listCollections(BsonDocument.class).filter(new Document("type", "view")));
     }
 
     /** Returns the latest inserts by collection. */
@@ -211,19 +221,16 @@ public final class LiveSource implements AutoCloseable {
         }
     }
 
-    /** Reads the query analyzer's samples, or the profiler's entries if there are no samples or only it shows joins. */
+    /** Reads the query analyzer's samples, or the profiler's entries if there are no samples or it shows joins and fast operations. */
     public void queries(List<CollectionInfo> collections, LogReader reader) {
         MongoCollection<BsonDocument> profile = database.getCollection("system.profile", BsonDocument.class);
-        Document names = new Document(
-                "$in",
-                collections.stream().map(each -> each.namespace().collection()).toList());
+        List<String> names = new ArrayList<>(views().options().keySet());
+        collections.forEach(each -> names.add(each.namespace().collection()));
+        boolean showsJoins =
+                holds(profile, new Document("command.pipeline.$lookup.from", new Document("$in", names)), 1);
         long sampled = 0;
-        if (read(
-                        "system.profile",
-                        profile.find(new Document("command.pipeline.$lookup.from", names))
-                                .limit(1),
-                        _ -> {})
-                == 0) {
+        if (!showsJoins
+                || !holds(profile, new Document("millis", new Document("$lt", FAST_MILLIS)), MIN_FAST_OPERATIONS)) {
             for (CollectionInfo collection : collections) {
                 sampled += read(
                         "$listSampledQueries",
@@ -244,6 +251,10 @@ public final class LiveSource implements AutoCloseable {
             diagnostics.note(
                     "Sampled queries do not show transactions, which joins colocation would keep on one shard, or how busy each collection is. Pass a log with --queries to count these.");
         }
+    }
+
+    private boolean holds(MongoCollection<BsonDocument> profile, Document filter, int entries) {
+        return read("system.profile", profile.find(filter).limit(entries), _ -> {}) == entries;
     }
 
     private long read(String source, Iterable<BsonDocument> records, Consumer<BsonDocument> consumer) {

@@ -11,6 +11,7 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -129,6 +130,30 @@ class ClusterTest {
             LabRun run = LabRun.of("--uri", cluster.connectionString(), "--collection=shop.c", "--json");
             assertThat(run.problems("{_id: 'hashed'}")).isEmpty();
             assertThat(run.problems("{_id: 1}")).contains("hot shard");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aLargeBatchDoesNotMakeRangedRandomUuidsLookHot() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Stream.of(
+                            "{enableSharding: 'shop', primaryShard: 'shard0'}",
+                            "{shardCollection: 'shop.c', key: {u: 1}}",
+                            "{split: 'shop.c', middle: {u: '8'}}",
+                            "{moveChunk: 'shop.c', find: {u: '9'}, to: 'shard1'}")
+                    .forEach(command -> client.getDatabase("admin").runCommand(Document.parse(command)));
+            client.getDatabase("shop")
+                    .getCollection("c")
+                    .insertMany(new SplittableRandom(1)
+                            .longs(10_000)
+                            .mapToObj(bits ->
+                                    new Document("u", new UUID((bits & ~0xf000L) | 0x4000, Long.MIN_VALUE).toString()))
+                            .toList());
+            assertThat(LabRun.of("--uri", cluster.connectionString(), "--collection=shop.c", "--json")
+                            .problems("{u: 1}"))
+                    .isEmpty();
         }
     }
 

@@ -95,6 +95,18 @@ class ScriptTest {
     }
 
     @Test
+    void plansAClusteredCollection() throws IOException {
+        String metadata =
+                "{indexes: [{name: '_id_', key: {_id: 1}, unique: true, clustered: true}, {key: {t: 1}, unique: true}]}";
+        String log =
+                "{insert: 'c'}\n" + "{find: 'c', filter: {t: {$date: 5}}}\n{find: 'c', filter: {_id: 5}}\n".repeat(20);
+        assertThat(plan(metadata, log, "ostraka", "--shards=8").json().getList("script", String.class))
+                .asString()
+                .contains("shardCollection")
+                .doesNotContain("clustered");
+    }
+
+    @Test
     void unhidesAUniqueIndexThatMustBecomeGlobal() throws IOException {
         String metadata = "{indexes: [{name: 'e', key: {email: 1}, unique: true, hidden: true}]}";
         assertThat(plan(metadata, "{insert: 'c'}", "ostraka", "--shards=8")

@@ -1,0 +1,116 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks how logged operations count for one key. */
+class WorkloadTest {
+    private static final String KEY = "{owner: 1}";
+
+    @TempDir
+    Path directory;
+
+    private LabRun analyze(String index, String log) throws IOException {
+        Path documents = Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, 300)
+                        .mapToObj(i -> "{_id: " + i + ", owner: " + i * 37 % 101 + ", code: " + i + ", version: 9}")
+                        .toList());
+        Files.writeString(
+                directory.resolve("c.metadata.json"), "{indexes: [{name: 'i', key: {code: 1}, " + index + "}]}");
+        LabRun run = LabRun.of(
+                "--json",
+                "--collection=shop.c",
+                "--key",
+                KEY,
+                "--dump",
+                documents,
+                "--queries",
+                Files.writeString(directory.resolve("app.log"), log));
+        assertThat(run.err()).doesNotContain("skipped");
+        return run;
+    }
+
+    private List<String> problems(String log) throws IOException {
+        return analyze("global: true", log).problems(KEY);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{$match: {version: 9}} | 100",
+                "{$project: {owner: 1}} | 100",
+                "{$set: {owner: {$abs: '$code'}}} | 0"
+            })
+    void readsAndJoinsOfNestedViewsCountForTheCollection(String stage, int targeted) throws IOException {
+        Files.writeString(
+                directory.resolve("inner.metadata.json"), "{options: {viewOn: 'c', pipeline: [" + stage + "]}}");
+        Files.writeString(directory.resolve("v.metadata.json"), "{options: {viewOn: 'inner', pipeline: []}}");
+        String log = """
+                {find: 'v', filter: {owner: 5}, sort: {code: 1}}
+                {count: 'v', query: {owner: 50}}
+                {aggregate: 'o', pipeline: [{$lookup: {from: 'v', localField: 'x', foreignField: 'owner', as: 'y'}}]}
+                """;
+        assertThat(analyze("v: 2", log).out())
+                .contains("It sends " + targeted + "% of the queries")
+                .doesNotContain("Queries ignored");
+    }
+
+    @Test
+    void warnsThatSamplesOmitViews() throws IOException {
+        Files.writeString(directory.resolve("v.metadata.json"), "{options: {viewOn: 'c'}}");
+        assertThat(analyze("v: 2", "{cmdName: 'find', ns: 'shop.c', cmd: {filter: {}}}")
+                        .out())
+                .contains("The collection has views");
+    }
+
+    @Test
+    void warnsThatAMergeWillMatchByTheKey() throws IOException {
+        assertThat(problems("{aggregate: 'o', pipeline: [{$merge: {into: 'c'}}]}"))
+                .contains("changed $merge");
+        assertThat(problems("{aggregate: 'o', pipeline: [{$merge: {into: 'c', on: '_id'}}]}"))
+                .doesNotContain("changed $merge");
+    }
+
+    @Test
+    void aMultiUpdateOfTheKeyFails() throws IOException {
+        String update = "{update: 'c', updates: [{q: {owner: 1}, multi: true, u: {$set: ";
+        assertThat(problems(update + "{owner: 2}}}]}")).contains("failing updates");
+        assertThat(problems(update + "{owner: 1, version: 2}}}]}")).doesNotContain("failing updates");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"94, true", "20, false"})
+    void aFewRetriesDoNotHideKeyUpdates(int documents, boolean changes) throws IOException {
+        String log = IntStream.range(0, 100)
+                .mapToObj(i -> "{update: 'c', updates: [{q: {_id: " + i % documents
+                        + "}, u: {$set: {owner: 1, version: " + i + "}}}]}")
+                .collect(Collectors.joining("\n"));
+        assertThat(problems(log).contains("key updates")).isEqualTo(changes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"primaryPreferred, local, 2.0", "nearest, local, 4.0", "secondary, snapshot, 2.0"})
+    void aSecondaryReadNeedsASnapshotToUseAGlobalIndex(String mode, String level, String shards) throws IOException {
+        String log = "{find: 'c', filter: {code: 5}, $readPreference: {mode: '" + mode + "'}, readConcern: {level: '"
+                + level + "'}}";
+        assertThat(analyze("global: true", log).out()).contains("a query reaches " + shards + " shards");
+    }
+
+    @Test
+    void makesAPreparedIndexUniqueBeforeItBecomesGlobal() throws IOException {
+        assertThat(analyze("prepareUnique: true", "{insert: 'c'}").out())
+                .containsSubsequence("collMod", "unique: true", "globalUniqueIndexes: true");
+    }
+}
