@@ -1,5 +1,6 @@
 package io.ostraka.sharding.transaction;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.CommitRequests.CoordinateCommitRequest;
 import io.ostraka.command.transaction.CommitRequests.DecisionRequest;
 import io.ostraka.command.transaction.CommitRequests.PrepareRequest;
@@ -201,8 +202,12 @@ final class TransactionCoordinator {
             TransactionId id, List<ShardId> participants, Optional<BsonTimestamp> commitTime, Operation operation) {
         RawBuilder command = new DecisionRequest(id, commitTime).toBuilder();
         operation.options().writeConcern().ifPresent(concern -> command.put("writeConcern", concern));
-        List<RawDocument> replies =
-                shards.runOnAll(shards.existing(participants, operation), command.build(), operation);
+        List<RawDocument> replies;
+        try {
+            replies = shards.runOnAll(shards.existing(participants, operation), command.build(), operation);
+        } catch (CommandException error) {
+            throw commitTime.isPresent() ? afterCommit(error) : error;
+        }
         commitTime.ifPresent(time -> operation.writes().advanceTime(time.getValue()));
         return replies.stream()
                 .map(reply -> reply.find("writeConcernError"))
@@ -210,6 +215,19 @@ final class TransactionCoordinator {
                 .findFirst()
                 .map(error -> new RawBuilder().element(error).build())
                 .orElse(RawDocument.EMPTY);
+    }
+
+    /** Returns an error that a client cannot take for an abort, after which it would run the transaction again. */
+    private static CommandException afterCommit(CommandException error) {
+        return switch (error.code()) {
+            case MAX_TIME_MS_EXPIRED, UNKNOWN_REPL_WRITE_CONCERN, UNSATISFIABLE_WRITE_CONCERN -> error;
+            default ->
+                RetryLabels.isRetryable(error.code())
+                        ? error
+                        : ErrorCode.EXCEEDED_TIME_LIMIT.because(
+                                "The transaction has committed, but a shard has not confirmed it yet. Retry only the commit. Cause: %s",
+                                String.valueOf(error.getMessage()));
+        };
     }
 
     /** Returns the commit time for a prepared participant, or empty for an abort. */

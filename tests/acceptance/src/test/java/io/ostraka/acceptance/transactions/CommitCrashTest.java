@@ -22,6 +22,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -145,6 +146,28 @@ class CommitCrashTest {
         crash(data, Step.DECIDED, 0);
         writeByPredicateDuringCommits(data.database().getName());
         new StreamPrefix(command -> data.database().runCommand(command, BsonDocument.class), "things").check(start, 1);
+    }
+
+    @Test
+    @Tag("long")
+    void aParticipantsErrorAfterTheDecisionNeitherFailsNorRepeatsTheTransaction() {
+        ThreeShards data = ThreeShards.create(direct.getLast().client());
+        int key = 0;
+        for (ErrorCode code :
+                List.of(ErrorCode.LOCK_TIMEOUT, ErrorCode.TEMPORARILY_UNAVAILABLE, ErrorCode.EXCEEDED_MEMORY_LIMIT)) {
+            direct.get(1)
+                    .run(format(
+                            "{configureFailPoint: 'failCommand', mode: {times: 8}, data: {failCommands: ['%s'], failInternalCommands: true, errorCode: %d}}",
+                            Step.DECIDED.command, code.number()));
+            int first = key++;
+            try (ClientSession session = data.client().startSession()) {
+                session.withTransaction(() -> {
+                    data.increment(session, first, first + 10);
+                    return true;
+                });
+            }
+            assertThat(data.incremented()).contains(first, first + 10);
+        }
     }
 
     /** Once one part of a transaction is visible, an update, upsert or delete must find its other part. */
