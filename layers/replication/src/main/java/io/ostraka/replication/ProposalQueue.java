@@ -27,10 +27,16 @@ public final class ProposalQueue {
             implements Item {
         /** Their size in the log or when applied, whichever is more. */
         public int bytes() {
-            return Math.clamp(
-                    appliedBytes,
-                    proposals.stream().mapToInt(proposal -> proposal.length).sum(),
-                    Integer.MAX_VALUE);
+            return Math.clamp(appliedBytes, loggedBytes(), Integer.MAX_VALUE);
+        }
+
+        /** Returns how much larger the proposals are when applied than in the log. */
+        public int growthBytes() {
+            return bytes() - loggedBytes();
+        }
+
+        private int loggedBytes() {
+            return proposals.stream().mapToInt(proposal -> proposal.length).sum();
         }
     }
 

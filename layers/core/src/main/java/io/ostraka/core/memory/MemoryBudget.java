@@ -45,6 +45,8 @@ public final class MemoryBudget {
         DECODED("decodedDocuments", 50),
         /** Global index entries that a router is writing. */
         INDEX_ENTRIES("globalIndexEntries", 25),
+        /** Prepared transactions that are read back to commit or abort. Any other use can be waiting for one. */
+        PREPARED("preparedTransactions", 25),
         /** Sorts, groups and other query operators. */
         OPERATORS("operators", 60),
         /** Cursors and transactions, which hold memory between requests. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * not scan a collection that consists mostly of tombstones.
  *
  * @param time the cluster time of the prepare
+ * @param bytes the approximate size of its changes with whole documents
  * @param written the collections that the transaction may have changed
  * @param decided completes when this member has applied the decision, with the commit time or empty for an abort
  */
@@ -32,12 +34,16 @@ public record PreparedTransaction(
         RecordId record,
         TransactionId id,
         long time,
+        long bytes,
         Set<Namespace> written,
         Optional<ShardId> coordinator,
         CompletableFuture<Optional<BsonTimestamp>> decided) {
     public static final Namespace COLLECTION = new Namespace("config", "preparedTransactions");
 
     public static final Namespace OUTCOMES = new Namespace("config", "decidedTransactions");
+
+    /** The size of one stored part of a large transaction, well below the document size limit. */
+    public static final int PART_BYTES = 4 << 20;
 
     public boolean wroteAny(Predicate<Namespace> collections) {
         return written.stream().anyMatch(collections);
@@ -52,9 +58,18 @@ public record PreparedTransaction(
                 record,
                 TransactionId.parse(stored.find("_id").document()),
                 stored.find("prepareTime").value().asTimestamp().getValue(),
+                sizeOf(stored),
                 Set.copyOf(written),
                 Optional.ofNullable(stored.find("coordinator")).map(name -> new ShardId(name.string())),
                 new CompletableFuture<>());
+    }
+
+    private static long sizeOf(RawDocument stored) {
+        if (stored.get("patchedBytes") instanceof BsonInt64 size) {
+            return size.getValue();
+        }
+        RawCursor changes = stored.find("changes");
+        return changes.isNumber() ? (long) changes.int32() * PART_BYTES : stored.size();
     }
 
     static List<PreparedTransaction> load(ReadView store, Catalog catalog) {

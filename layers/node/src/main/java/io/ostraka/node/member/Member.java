@@ -160,7 +160,7 @@ public final class Member implements AutoCloseable {
         parts = new WriteParts(
                 views,
                 new Terms(set.group(), views),
-                new Proposer(set.group(), clock, reserve),
+                new Proposer(set.group(), clock, reserve, () -> machine.state().preparedBytes()),
                 new Indexer(context(() -> {})),
                 Validators.in(() -> context(() -> {})),
                 settings.guard(),

@@ -157,7 +157,7 @@ public final class OfflineMember implements AutoCloseable {
             parts = new WriteParts(
                     views,
                     new Terms(group, views),
-                    new Proposer(group, clock, new DiskReserve(folder::freeBytes, 0, Clock.SYSTEM)),
+                    new Proposer(group, clock, new DiskReserve(folder::freeBytes, 0, Clock.SYSTEM), () -> 0),
                     new Indexer(context),
                     Validators.in(() -> context),
                     PlacementGuard.OPEN,

@@ -21,12 +21,26 @@ public final class MemberDisks {
     /** The field in which a member reports the largest write that fits. Earlier releases omit it. */
     static final String CAPACITY_FIELD = "diskCapacity";
 
+    /** The field in which a secondary reports that it has paused replication. Earlier releases omit it. */
+    static final String PAUSED_FIELD = "diskPaused";
+
     /** Once a majority has this capacity, the remaining members are not polled. */
     private static final long AMPLE_BYTES = 1L << 30;
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private MemberDisks() {}
+
+    /** Whether this member has paused replication for lack of disk space. */
+    public static boolean isPaused(ReplicaSet set) {
+        return set.state() != MemberState.PRIMARY
+                && set.raft().filter(raft -> !raft.files().hasRoom()).isPresent();
+    }
+
+    /** Whether another member's status reports that it has paused replication for lack of disk space. */
+    public static boolean isPaused(BsonDocument status) {
+        return BsonBoolean.TRUE.equals(status.get(PAUSED_FIELD));
+    }
 
     /** Polls the other voting members until the operation is killed. */
     public static void watch(ReplicaSet set, Operation operation) {
@@ -39,6 +53,7 @@ public final class MemberDisks {
             }
         } finally {
             set.parts().reserve().setFullMembers(List.of());
+            set.parts().reserve().setPausedMembers(List.of());
             set.parts().reserve().setMajorityCapacity(Capacity.UNLIMITED);
         }
     }
@@ -48,11 +63,15 @@ public final class MemberDisks {
                 .filter(SetConfig.Member::votes)
                 .toList();
         List<String> full = new ArrayList<>();
+        List<String> paused = new ArrayList<>();
         List<Capacity> withSpace = new ArrayList<>(List.of(Capacity.UNLIMITED));
         int majority = voters.size() / 2 + 1;
         for (SetConfig.Member member : voters) {
             if (!set.self().equals(Optional.of(member))) {
                 Optional<BsonDocument> status = set.about(member, operation);
+                if (status.isPresent() && isPaused(status.get())) {
+                    paused.add(member.host());
+                }
                 if (status.isPresent() && BsonBoolean.TRUE.equals(status.get().get(FULL_FIELD))) {
                     full.add(member.host());
                 } else if (status.isPresent()) {
@@ -69,6 +88,8 @@ public final class MemberDisks {
         withSpace.sort(Comparator.comparingLong(Capacity::bytes).reversed());
         boolean enough = withSpace.size() >= majority;
         set.parts().reserve().setMajorityCapacity(enough ? withSpace.get(majority - 1) : Capacity.UNLIMITED);
+        int replicating = withSpace.size() + full.size() - paused.size();
+        set.parts().reserve().setPausedMembers(replicating >= majority ? List.of() : paused);
         set.parts().reserve().setFullMembers(enough ? List.of() : full);
     }
 }

@@ -70,6 +70,7 @@ record MemberProbe(String host, BsonDocument status) {
                 .append(
                         MemberDisks.CAPACITY_FIELD,
                         new BsonInt64(parts.reserve().capacityBytes()))
+                .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
                 .append(SupersededGroups.FIELD, set.superseded().all())
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))

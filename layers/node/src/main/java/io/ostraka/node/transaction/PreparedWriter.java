@@ -1,5 +1,7 @@
 package io.ostraka.node.transaction;
 
+import static io.ostraka.node.apply.PreparedTransaction.PART_BYTES;
+
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -41,9 +43,6 @@ import org.jspecify.annotations.NullMarked;
 /** Builds a participant's writes in two-phase commit. The caller holds the transaction's session. */
 @NullMarked
 public final class PreparedWriter {
-    /** The size of one stored part, well below the document size limit. */
-    private static final int PART_BYTES = 4 << 20;
-
     private final WriteParts parts;
     /** Lets the next batch of expired outcomes skip the tombstones of the previous ones. */
     private Optional<byte[]> resumeKey = Optional.empty();

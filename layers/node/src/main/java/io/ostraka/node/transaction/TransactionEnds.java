@@ -138,6 +138,7 @@ public final class TransactionEnds {
 
     private void decide(LockedSession session, TransactionId id, Optional<BsonTimestamp> commitTime) {
         PreparedLocks.Held held = session.prepared().orElseThrow();
+        session.reserveMemory(writer.find(id).bytes());
         session.propose(writer.decide(session.term(), id, commitTime), applied -> {
             if (applied) {
                 session.term().prepared().decided(held);

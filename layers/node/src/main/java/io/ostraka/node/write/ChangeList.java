@@ -119,6 +119,11 @@ public final class ChangeList {
         return patches.isEmpty() ? carriedBytes : bytes;
     }
 
+    /** Returns the size that counts against the disk reserve. A prepare counts the whole documents of its commit. */
+    long diskBytes() {
+        return needsDiskSpace() ? Math.max(bytes, carriedBytes) : bytes;
+    }
+
     /** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
     public void checkTransaction(long size) {
         long limit = versioned ? WriteLimits.TRANSACTION_BYTES : WriteLimits.MIN_TRANSACTION_BYTES;

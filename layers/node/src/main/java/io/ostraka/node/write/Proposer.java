@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.bson.BsonTimestamp;
 
 /** Proposes what was evaluated, and ties the locks to its fate. Safe for many threads. */
@@ -35,7 +36,11 @@ public final class Proposer {
     /** The size of the proposals that are not applied yet, whose disk space is still free. */
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    public Proposer(ReplicaGroup group, HybridClock clock, DiskReserve reserve) {
+    /** The size of the prepared transactions. Their commits cannot be rejected, so other writes leave room for them. */
+    private final LongSupplier preparedBytes;
+
+    public Proposer(ReplicaGroup group, HybridClock clock, DiskReserve reserve, LongSupplier preparedBytes) {
+        this.preparedBytes = preparedBytes;
         this.group = group;
         this.clock = clock;
         this.reserve = reserve;
@@ -147,7 +152,7 @@ public final class Proposer {
         CompletableFuture<Fate> fate = null;
         long appliedBytes = changes.patchedBytes();
         PendingProposals.Pending tracked = pending.add(locks.leadership());
-        long size = changes.bytes();
+        long size = changes.diskBytes();
         pendingBytes.addAndGet(size);
         var _ = tracked.ended().thenRun(() -> pendingBytes.addAndGet(-size));
         try {
@@ -197,7 +202,8 @@ public final class Proposer {
     /** Every write passes through here, so this is where the disk reserve holds. */
     private byte[] encode(ChangeList changes) {
         if (changes.needsDiskSpace()) {
-            reserve.admit(changes.bytes(), pendingBytes.get());
+            reserve.admit(
+                    changes.diskBytes(), pendingBytes.get() + DiskReserve.pendingShare(preparedBytes.getAsLong()));
         }
         return changes.encode(reading());
     }

@@ -60,7 +60,10 @@ final class BatchSubmitter implements Runnable {
                         batch.stream()
                                 .map(pending -> new Fates.Waiter(
                                         pending.fate(), pending.proposals().size()))
-                                .toList());
+                                .toList(),
+                        batch.stream()
+                                .mapToLong(ProposalQueue.Pending::growthBytes)
+                                .sum());
             }
         }
     }
@@ -73,9 +76,9 @@ final class BatchSubmitter implements Runnable {
         return ended;
     }
 
-    void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiters) {
-        List<RaftEntry> entries =
-                RaftEntry.of(term, origin, batches.incrementAndGet(), proposals, RaftConfig.PART_BYTES);
+    void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiters, long growthBytes) {
+        long number = RaftEntry.numberOf(batches.incrementAndGet(), growthBytes);
+        List<RaftEntry> entries = RaftEntry.of(term, origin, number, proposals, RaftConfig.PART_BYTES);
         RaftEntry.Batch batch = entries.getFirst().batch();
         fates.add(batch, term, waiters);
         for (RaftEntry entry : entries) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 final class EntrySender {
     private static final int MAX_REQUEST_BYTES = 1 << 20;
 
+    /** A follower checks its disk space once per request, so the entries of one must not grow much when applied. */
+    private static final int MAX_GROWTH_BYTES = 4 << 20;
+
     /** A request for the entries from {@code first} up to, but excluding, {@code end}. */
     private record Sent(long first, long end, CompletableFuture<AppendEntriesReplyProto> reply) {}
 
@@ -76,13 +79,17 @@ final class EntrySender {
         RaftLog log = appender.getRaftLog();
         List<LogEntryProto> entries = new ArrayList<>();
         int bytes = 0;
-        for (long index = first; index < log.getNextIndex() && bytes < MAX_REQUEST_BYTES; index++) {
+        long growth = 0;
+        for (long index = first;
+                index < log.getNextIndex() && bytes < MAX_REQUEST_BYTES && growth < MAX_GROWTH_BYTES;
+                index++) {
             LogEntryProto entry = log.get(index);
             if (entry == null) {
                 throw new IOException("The log no longer has entry " + index);
             }
             entries.add(entry);
             bytes += entry.getSerializedSize();
+            growth += RaftEntry.growthBytes(entry);
         }
         return entries;
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * What one entry of the Raft log holds: proposals of one leadership, or a part of a proposal too large for one entry.
@@ -15,7 +16,7 @@ import java.util.List;
  *
  * @param term of the leadership that evaluated it
  * @param origin the opened group that proposed it, at random: two openings of one member differ
- * @param number of the batch within its origin
+ * @param number identifies the batch within its origin; see {@link #numberOf}
  * @param part from 0
  * @param parts 1 for all but large ones
  */
@@ -25,6 +26,12 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
 
     /** Every member keeps room for a batch of this size. */
     private static final int ORDINARY_PARTS = 8;
+
+    /** An applied document is stored in its collection and in the oplog. */
+    static final int APPLIED_COPIES = 2;
+
+    private static final int SEQUENCE_BITS = 44;
+    private static final int GROWTH_UNIT_BYTES = 4 << 10;
 
     /** Which batch it is part of. */
     record Batch(long origin, long number) {}
@@ -62,11 +69,41 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
         return new RaftEntry(term, origin, number, part, parts, body);
     }
 
-    /** Returns the disk space for the rest of an encoded entry's batch and its records and oplog entries, if it is large. */
+    /**
+     * Returns a batch number whose high bits hold how much the batch grows when it is applied, as patches of large
+     * documents do. Earlier releases leave those bits zero and only compare numbers for equality.
+     */
+    static long numberOf(long sequence, long growthBytes) {
+        long units = Math.min(Math.ceilDiv(growthBytes, GROWTH_UNIT_BYTES), Long.MAX_VALUE >> SEQUENCE_BITS);
+        return (units << SEQUENCE_BITS) | sequence;
+    }
+
+    /** Returns the growth of the batch that a log entry completes, or 0. */
+    static long growthBytes(LogEntryProto logged) {
+        var data = logged.getStateMachineLogEntry().getLogData();
+        if (data.size() < HEADER) {
+            return 0;
+        }
+        RaftEntry header = header(data.asReadOnlyByteBuffer());
+        return header.part == header.parts - 1 ? header.batchGrowthBytes() : 0;
+    }
+
+    private long batchGrowthBytes() {
+        return (number >>> SEQUENCE_BITS) * GROWTH_UNIT_BYTES;
+    }
+
+    /** Reads an entry without its body. Only the applier checks the version. */
+    private static RaftEntry header(ByteBuffer entry) {
+        ByteBuffer fields = entry.slice(entry.position() + 1, HEADER - 1);
+        return new RaftEntry(
+                fields.getLong(), fields.getLong(), fields.getLong(), fields.getInt(), fields.getInt(), new byte[0]);
+    }
+
+    /** Returns the disk space for the rest of an encoded entry's batch and its records and oplog entries, if it is large or grows. */
     static long extraDiskBytes(ByteBuffer entry) {
-        int part = entry.getInt(entry.position() + HEADER - 2 * Integer.BYTES);
-        int parts = entry.getInt(entry.position() + HEADER - Integer.BYTES);
-        return parts <= ORDINARY_PARTS ? 0 : (3L * parts - part) * RaftConfig.PART_BYTES;
+        RaftEntry header = header(entry);
+        long parts = header.parts <= ORDINARY_PARTS ? 0 : (1L + APPLIED_COPIES) * header.parts - header.part;
+        return parts * RaftConfig.PART_BYTES + APPLIED_COPIES * header.batchGrowthBytes();
     }
 
     /** Proposals as the bodies of entries of at most {@code partBytes} each. */

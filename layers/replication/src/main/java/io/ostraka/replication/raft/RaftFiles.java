@@ -29,6 +29,7 @@ public final class RaftFiles {
     private final Path group;
     private final ReplicatedState state;
     private final LogRetention retention;
+    private final ApplyBacklog backlog = new ApplyBacklog();
     private volatile boolean locked;
     private int writers;
     private volatile @Nullable Path damaged;
@@ -57,23 +58,30 @@ public final class RaftFiles {
 
     /** A member stops replicating before its disk is too full to flush, which would stop the process. */
     boolean acceptsEntries() {
-        return !locked && state.hasRoom(clock.nanos() - offeredNanos < REFUSAL_NANOS ? extraBytes : 0);
+        return !locked && hasRoom();
+    }
+
+    /** Whether the disk lets this member replicate. */
+    public boolean hasRoom() {
+        return state.hasRoom(clock.nanos() - offeredNanos < REFUSAL_NANOS ? extraBytes : 0);
     }
 
     /** Whether the disk has room for these entries. A large batch is refused until all of it fits. */
-    boolean accepts(List<LogEntryProto> entries) {
+    boolean accepts(List<LogEntryProto> entries, long appliedIndex, long commitIndex) {
         if (!entries.isEmpty()) {
             offeredNanos = clock.nanos();
-            extraBytes = entries.stream()
+            long incoming = entries.stream()
                     .map(entry -> entry.getStateMachineLogEntry().getLogData())
                     .filter(data -> data.size() >= RaftEntry.HEADER)
                     .mapToLong(data -> RaftEntry.extraDiskBytes(data.asReadOnlyByteBuffer()))
                     .max()
                     .orElse(0);
+            extraBytes = incoming + RaftEntry.APPLIED_COPIES * backlog.growthBytes(appliedIndex, commitIndex);
         }
         boolean accepted = acceptsEntries();
         if (accepted) {
             extraBytes = 0;
+            entries.forEach(entry -> backlog.add(entry.getIndex(), RaftEntry.growthBytes(entry)));
         }
         return accepted;
     }

@@ -491,7 +491,7 @@ public final class RaftGroup implements ReplicaGroup {
                 onEvents(this::tell);
             }
         });
-        batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)));
+        batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)), 0);
     }
 
     private void endLeadership() {

@@ -144,11 +144,14 @@ final class RaftRequestHandler {
 
     private AppendEntriesReplyProto append(AppendEntriesRequestProto request, boolean writable) throws IOException {
         checkRecipient(request.getServerRequest());
-        if (!writable || !context.files().accepts(request.getEntriesList())) {
+        var division = division(request.getServerRequest());
+        long applied = division.getInfo().getLastAppliedIndex();
+        long committed = division.getRaftLog().getLastCommittedIndex();
+        if (!writable || !context.files().accepts(request.getEntriesList(), applied, committed)) {
             return decline(request);
         }
         AppendEntriesReplyProto reply = store(request);
-        demotion.update(division(request.getServerRequest()));
+        demotion.update(division);
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             leader.received(request);
         }

@@ -13,6 +13,12 @@ class RaftEntryTest {
         assertThat(extraMegabytes(255, 256)).isEqualTo(513);
     }
 
+    @Test
+    void aBatchOfPatchesNeedsRoomForItsWholeDocuments() {
+        byte[] entry = new RaftEntry(1, 2, RaftEntry.numberOf(3, 60 << 20), 0, 1, new byte[1]).encode();
+        assertThat(RaftEntry.extraDiskBytes(ByteBuffer.wrap(entry))).isEqualTo(120 << 20);
+    }
+
     private static long extraMegabytes(int part, int parts) {
         byte[] entry = new RaftEntry(1, 2, 3, part, parts, new byte[1]).encode();
         return RaftEntry.extraDiskBytes(ByteBuffer.wrap(entry)) >> 20;

@@ -333,6 +333,32 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
+    void aFollowerPausesBeforeSmallEntriesOutgrowItsDisk() throws Exception {
+        List<Node> followers = new ArrayList<>(three());
+        Node leader = leader(followers);
+        followers.remove(leader);
+        write(leader, "first");
+        Node low = followers.getFirst();
+        until(() -> low.state.texts().size() == 1);
+        low.state.setFullWhile(_ -> true);
+        for (int i = 0; i < 20; i++) {
+            leader.group
+                    .propose(leadership(leader), List.of(new byte[1]), 5 << 20)
+                    .join();
+        }
+        CompletableFuture<Void> refused = new CompletableFuture<>();
+        low.state.onApply(refused::join);
+        try {
+            low.state.setFullWhile(extraBytes -> extraBytes > 35 << 20 && refused.complete(null));
+            until(refused::isDone);
+        } finally {
+            refused.complete(null);
+        }
+        until(() -> low.state.texts().size() == 21);
+    }
+
+    @Test
     void writesCommitWhileACheckpointIsPrepared() throws Exception {
         checkpointBytes = 100_000;
         Node node = new Node(1);

@@ -20,6 +20,9 @@ public final class DiskReserve {
     /** A write goes to the log, its collection and the oplog. A prepared one is logged and stored once more. */
     private static final int COPIES = 5;
 
+    /** The copies that a prepared write has yet to make. */
+    private static final int COMMIT_COPIES = 3;
+
     private final LongSupplier freeBytes;
     private final LongSupplier workingBytes;
     private final Clock clock;
@@ -28,6 +31,7 @@ public final class DiskReserve {
     private volatile Sample sample;
     private volatile boolean reached;
     private volatile List<String> fullMembers = List.of();
+    private volatile List<String> pausedMembers = List.of();
     private volatile long capacityBytes = Long.MAX_VALUE;
     private volatile Capacity majority = Capacity.UNLIMITED;
 
@@ -103,6 +107,16 @@ public final class DiskReserve {
         fullMembers = List.copyOf(hosts);
     }
 
+    /** Sets the other members that have paused replication for disk space and that a majority cannot do without. */
+    public void setPausedMembers(List<String> hosts) {
+        pausedMembers = List.copyOf(hosts);
+    }
+
+    /** Returns the size of a pending write that needs as much space as the commit of these prepared bytes. */
+    public static long pendingShare(long preparedBytes) {
+        return preparedBytes * COMMIT_COPIES / COPIES;
+    }
+
     /** Admits a write of about this size, or throws OutOfDiskSpace. With concurrent writes it totals {@code pendingBytes}, which may take half of the reserve. */
     public void admit(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
@@ -127,8 +141,8 @@ public final class DiskReserve {
         List<String> full = fullMembers;
         if (!full.isEmpty()) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "available disk space on %s is less than the required minimum. Free some space; reads and deletes still work.",
-                    String.join(", ", full));
+                    "available disk space on %s is less than the required minimum. %s",
+                    String.join(", ", full), remedy());
         }
     }
 
@@ -141,10 +155,17 @@ public final class DiskReserve {
     private void checkLocal() {
         if (isReached()) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "available disk space of %d bytes is less than the required minimum of %d. Free some "
-                            + "space; reads and deletes still work.",
-                    sample.freeBytes(), bytes());
+                    "available disk space of %d bytes is less than the required minimum of %d. %s",
+                    sample.freeBytes(), bytes(), remedy());
         }
+    }
+
+    private String remedy() {
+        List<String> paused = pausedMembers;
+        return paused.isEmpty()
+                ? "Free some space; reads and deletes still work."
+                : "Replication is paused on " + String.join(", ", paused)
+                        + ", so deletes and drops wait. Enlarge the volumes, or remove other programs' files.";
     }
 
     private Sample sample() {

@@ -11,6 +11,7 @@ import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -132,6 +133,15 @@ class DataFolderTest {
                 .hasMessageContaining("b:27017")
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
+    }
+
+    @Test
+    void reportsThatDeletesWaitForAPausedMajority() {
+        DiskReserve reserve = new DiskReserve(() -> 1L << 40, 256 << 20, Clock.SYSTEM);
+        reserve.setFullMembers(List.of("b:27017"));
+        assertThatThrownBy(reserve::check).hasMessageContaining("deletes still work");
+        reserve.setPausedMembers(List.of("b:27017"));
+        assertThatThrownBy(reserve::check).hasMessageContaining("paused on b:27017, so deletes and drops wait");
     }
 
     @Test

@@ -17,9 +17,12 @@ import io.ostraka.acceptance.support.AsCluster;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.directory.DiskReserve;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +128,43 @@ class PreparedTransactionsTest {
 
     private Document counters() {
         return database.runCommand(new Document("serverStatus", 1)).get("transactions", Document.class);
+    }
+
+    @Test
+    void diskSpaceIsKeptForTheWholeDocumentsOfACommit() {
+        things.updateMany(new Document(), set("padding", new byte[100_000]));
+        member.member().parts().proposer().reserve().setMajorityCapacity(new DiskReserve.Capacity("other", 130_000));
+        try (ClientSession session = begin()) {
+            things.updateMany(session, new Document(), inc("n", 1));
+            fails(ErrorCode.OUT_OF_DISK_SPACE.number(), () -> prepare(session));
+        }
+        try (ClientSession session = begin()) {
+            things.updateOne(session, eq("_id", 1), inc("n", 1));
+            BsonTimestamp time = prepare(session);
+            fails(ErrorCode.OUT_OF_DISK_SPACE.number(), () -> things.updateOne(eq("_id", 2), inc("n", 1)));
+            commit(session, time);
+        }
+        things.updateOne(eq("_id", 2), inc("n", 1));
+        assertThat(List.of(n(0), n(1), n(2))).containsExactly(0, 1, 1);
+    }
+
+    @Test
+    void aLargeCommitWaitsForMemory() {
+        MemoryBudget budget = MemoryBudget.HEAP;
+        MemoryBudget.Use use = MemoryBudget.Use.PREPARED;
+        try (ClientSession session = begin()) {
+            things.insertOne(session, new Document("padding", new byte[100_000]));
+            BsonTimestamp time = prepare(session);
+            CompletableFuture<Void> commit;
+            try (MemoryBudget.Reservation all = budget.open(use)) {
+                Awaiting.await(() -> all.tryGrowWithinShare(budget.limit(use)));
+                commit = CompletableFuture.runAsync(() -> commit(session, time), Thread.ofPlatform()::start);
+                Awaiting.await(() -> budget.waiting(use) > 0);
+            }
+            commit.join();
+        }
+        assertThat(things.countDocuments()).isEqualTo(11);
+        Awaiting.await(() -> budget.reserved(use) == 0);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.MemberDisks;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
@@ -103,6 +104,10 @@ public final class ReplicaSetStatus {
         return config.member(host).map(SetConfig.Member::id).orElse(-1);
     }
 
+    private static BsonString infoMessage(boolean paused) {
+        return new BsonString(paused ? "Replication is paused until this member has more free disk space" : "");
+    }
+
     private BsonDocument self(SetConfig.Member self, SetConfig config) {
         MemberState state = set.state();
         BsonDocument row = row(self, state, 1)
@@ -116,7 +121,7 @@ public final class ReplicaSetStatus {
                 .append("lastWrittenWallTime", date(views.time()))
                 .append("syncSourceHost", new BsonString(syncSource()))
                 .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
-                .append("infoMessage", new BsonString(""));
+                .append("infoMessage", infoMessage(MemberDisks.isPaused(set)));
         if (state == MemberState.PRIMARY) {
             BsonTimestamp elected = set.elected().orElseGet(() -> new BsonTimestamp(views.time()));
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
@@ -166,7 +171,7 @@ public final class ReplicaSetStatus {
                 .append("lastHeartbeatMessage", new BsonString(problem))
                 .append("syncSourceHost", new BsonString(source))
                 .append("syncSourceId", new BsonInt32(idOf(source, config)))
-                .append("infoMessage", new BsonString(""));
+                .append("infoMessage", infoMessage(MemberDisks.isPaused(told)));
         if (told.get("elected") instanceof BsonTimestamp elected) {
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
         }
