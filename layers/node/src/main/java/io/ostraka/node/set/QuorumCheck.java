@@ -3,8 +3,11 @@ package io.ostraka.node.set;
 import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftMember;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -14,50 +17,76 @@ import org.jspecify.annotations.NullMarked;
 final class QuorumCheck {
     private QuorumCheck() {}
 
-    /** Throws NodeNotFound. Removing an unreachable voter or adding a reachable one always passes. */
+    /** Throws NodeNotFound if the new configuration would have no reachable majority. */
     static void run(ReplicaSet set, KnownSet previous, KnownSet next, Operation operation) {
-        List<UUID> before = voters(previous);
-        List<UUID> after = voters(next);
-        if (before.containsAll(after) && after.containsAll(before)) {
-            return;
-        }
-        int required = after.size() / 2 + 1;
-        int responding = 0;
-        List<UUID> unreachable = new ArrayList<>();
-        for (UUID voter : after) {
-            if (!responds(set, next, voter, operation)) {
-                unreachable.add(voter);
-            } else if (++responding == required) {
-                return;
-            }
-        }
-        if (!before.containsAll(unreachable)
-                || before.stream()
-                        .anyMatch(voter -> !after.contains(voter) && responds(set, previous, voter, operation))) {
+        List<RaftMember> after = members(next);
+        List<RaftMember> missing = missingVoters(set, members(previous), after, operation);
+        if (!missing.isEmpty()) {
+            int voters = voters(after).size();
             throw NODE_NOT_FOUND.because(
                     "Quorum check failed because not enough voting nodes responded; required %d but only %d responded."
                             + " Start or remove the unreachable members first: %s",
-                    required,
-                    responding,
-                    unreachable.stream().map(voter -> host(next, voter)).toList());
+                    voters / 2 + 1,
+                    voters - missing.size(),
+                    missing.stream().map(RaftMember::address).toList());
         }
     }
 
-    private static boolean responds(ReplicaSet set, KnownSet known, UUID member, Operation operation) {
-        return member.equals(set.parts().self())
-                || MemberProbe.of(set, host(known, member), operation)
-                        .filter(probe -> probe.id().equals(member))
+    /** Whether one step of the Raft group is safe. Until an initial sync ends, its voters differ from the configured ones. */
+    static boolean allows(ReplicaSet set, List<RaftMember> before, List<RaftMember> after, Operation operation) {
+        return missingVoters(set, before, after, operation).isEmpty();
+    }
+
+    /** Returns the unreachable voters if they prevent the change. Removing an unreachable voter or adding a reachable one always passes. */
+    private static List<RaftMember> missingVoters(
+            ReplicaSet set, List<RaftMember> before, List<RaftMember> after, Operation operation) {
+        List<RaftMember> added = votersOnlyIn(after, before);
+        List<RaftMember> removed = votersOnlyIn(before, after);
+        if (added.isEmpty() && removed.isEmpty()) {
+            return List.of();
+        }
+        // Silent members come last, because probing one can take until the timeout.
+        Map<UUID, Long> silence =
+                set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
+        List<RaftMember> voters = new ArrayList<>(voters(after));
+        voters.sort(Comparator.comparingLong(voter -> silence.getOrDefault(voter.id(), 0L)));
+        int responding = 0;
+        List<RaftMember> unreachable = new ArrayList<>();
+        for (RaftMember voter : voters) {
+            if (!responds(set, voter, operation)) {
+                unreachable.add(voter);
+            } else if (++responding > voters.size() / 2) {
+                return List.of();
+            }
+        }
+        return added.stream().anyMatch(unreachable::contains)
+                        || removed.stream().anyMatch(voter -> responds(set, voter, operation))
+                ? unreachable
+                : List.of();
+    }
+
+    private static boolean responds(ReplicaSet set, RaftMember member, Operation operation) {
+        return member.id().equals(set.parts().self())
+                || MemberProbe.of(set, member.address(), operation)
+                        .filter(probe -> probe.id().equals(member.id()))
                         .isPresent();
     }
 
-    private static String host(KnownSet known, UUID member) {
-        return known.member(member).orElseThrow().host();
+    private static List<RaftMember> votersOnlyIn(List<RaftMember> members, List<RaftMember> others) {
+        List<UUID> excluded = voters(others).stream().map(RaftMember::id).toList();
+        return voters(members).stream()
+                .filter(voter -> !excluded.contains(voter.id()))
+                .toList();
     }
 
-    private static List<UUID> voters(KnownSet known) {
+    private static List<RaftMember> voters(List<RaftMember> members) {
+        return members.stream().filter(RaftMember::votes).toList();
+    }
+
+    private static List<RaftMember> members(KnownSet known) {
         return known.config().members().stream()
-                .filter(SetConfig.Member::votes)
-                .map(member -> Objects.requireNonNull(known.ids().get(member.id())))
+                .map(member -> RaftMembership.raftMember(
+                        Objects.requireNonNull(known.ids().get(member.id())), member))
                 .toList();
     }
 }

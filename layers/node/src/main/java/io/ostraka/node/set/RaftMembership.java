@@ -176,6 +176,7 @@ final class RaftMembership {
     private List<RaftMember> nextStep(
             RaftGroup raft, List<RaftMember> present, KnownSet known, Set<UUID> skipped, Operation operation) {
         List<RaftMember> next = new ArrayList<>(present);
+        CommandException postponed = null;
         for (int i = 0; i < next.size(); i++) {
             RaftMember member = next.get(i);
             Optional<RaftMember> wanted =
@@ -183,14 +184,17 @@ final class RaftMembership {
             if (wanted.isPresent() && !wanted.get().equals(member)) {
                 next.set(i, wanted.get());
                 if (wanted.get().votes() != member.votes()) {
-                    return next;
+                    if (QuorumCheck.allows(set, present, next, operation)) {
+                        return next;
+                    }
+                    next.set(i, member.withPriority(0));
+                    postponed = lacksQuorum(member);
                 }
             }
         }
         if (!next.equals(present)) {
             return next;
         }
-        CommandException unreachable = null;
         boolean lacksVoter = false;
         for (SetConfig.Member member : known.config().members()) {
             UUID id = Objects.requireNonNull(known.ids().get(member.id()));
@@ -208,19 +212,23 @@ final class RaftMembership {
                     return next;
                 } catch (CommandException e) {
                     operation.checkAlive();
-                    unreachable = e; // It must not keep the others out.
+                    postponed = e; // It must not keep the others out.
                     next.remove(added);
                 }
             }
         }
         for (RaftMember member : present) {
             if (!lacksVoter && known.member(member.id()).isEmpty()) {
-                next.remove(member);
-                return next;
+                List<RaftMember> remaining =
+                        present.stream().filter(other -> !other.equals(member)).toList();
+                if (QuorumCheck.allows(set, present, remaining, operation)) {
+                    return remaining;
+                }
+                postponed = lacksQuorum(member);
             }
         }
-        if (unreachable != null) {
-            throw unreachable;
+        if (postponed != null) {
+            throw postponed;
         }
         return next;
     }
@@ -300,6 +308,11 @@ final class RaftMembership {
             }
             throw notYet(member.host() + " could not join: " + failed.getMessage());
         }
+    }
+
+    private static CommandException lacksQuorum(RaftMember member) {
+        return notYet("the vote of " + member.address()
+                + " cannot change until more voters are reachable and have finished initial sync");
     }
 
     private static CommandException notYet(String why) {

@@ -165,6 +165,24 @@ class PrimaryChangeTest {
         assertThat(data(added.client()).countDocuments()).isEqualTo(2);
     }
 
+    @Test
+    @Tag("long")
+    void aVoterThatTheMajorityNeedsKeepsItsVoteUntilInitialSyncEnds() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+        Node primary = nodes.getFirst();
+        Node added = addStalled(primary);
+        nodes.getLast().close();
+        Document demote = reconfiguration(
+                primary,
+                config -> config.getList("members", Document.class).get(1).put("votes", 0));
+        assertThatThrownBy(() -> primary.admin().run(demote)).hasMessageContaining("finished initial sync");
+        data(primary.client()).insertOne(new Document());
+
+        raft(added).files().setLocked(false);
+        Awaiting.await(() -> raft(primary).members().stream().anyMatch(member -> !member.votes()));
+        data(primary.client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+    }
+
     private Node empty(Node node) throws IOException {
         node.close();
         Directories.delete(node.directory());
