@@ -126,7 +126,7 @@ public final class ShardServer implements AutoCloseable {
         MoverParts moving = new MoverParts(
                 member.parts(),
                 member.transactions(),
-                member.settings().address(),
+                member.set()::configuredAddress,
                 member::disk,
                 parts.client(),
                 config,

@@ -306,6 +306,9 @@ public final class ReplicaSet {
         if (known.get().member(parts.self()).isPresent()) {
             return maintained.get() > 0 || hasEnded() ? MemberState.RECOVERING : MemberState.SECONDARY;
         }
+        if (raft().filter(raft -> raft.control().isBeingAdded()).isPresent()) {
+            return MemberState.STARTUP2; // It is replaying the log from before its addition.
+        }
         // One that was removed is not sent the end of its membership: the log it has may say that it is in.
         boolean beingFilled = !hasEnded()
                 && raft().map(RaftGroup::members).orElse(List.of()).stream()
@@ -373,6 +376,11 @@ public final class ReplicaSet {
                         .collect(java.util.stream.Collectors.joining(",")))
                 .orElseGet(parts.address());
         return parts.name() + "/" + hosts;
+    }
+
+    /** Returns the address at which other processes reach this member. They may be unable to resolve its own host name. */
+    public String configuredAddress() {
+        return self().map(this::addressOf).orElseGet(parts.address());
     }
 
     /** The latest term this member knows. */

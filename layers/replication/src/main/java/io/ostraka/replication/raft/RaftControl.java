@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ public final class RaftControl {
                 .filter(peer -> silence.getOrDefault(RaftMember.idOf(peer.getId()), 0L) / 2 < election.millis())
                 .count();
         return 2 * replying > voters.size();
+    }
+
+    /** Whether a leader is replicating to this member, but has not yet made it part of the group. */
+    public boolean isBeingAdded() {
+        return division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                && division.getInfo().getLeaderId() != null;
     }
 
     /** Names the members that this leader has or is about to add. It does not shut them down as removed when they request votes. */

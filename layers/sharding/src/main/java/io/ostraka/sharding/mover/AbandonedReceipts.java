@@ -60,8 +60,10 @@ final class AbandonedReceipts implements AutoCloseable {
                 idleSince.remove(plan);
             } else if (now - idleSince.computeIfAbsent(plan, _ -> now)
                     > parts.limits().abandonedMillis() * 1_000_000) {
-                BsonDocument reply = parts.config(
-                        new SettleMoveRequest(plan, "the donor stopped contacting the recipient").toBson());
+                BsonDocument reply = parts.config(new SettleMoveRequest(
+                                plan,
+                                "the recipient lost contact with the donor. Check that it can reach the donor's members.")
+                        .toBson());
                 MovePlan.Decision decision =
                         MovePlan.Decision.valueOf(reply.getString("decision").getValue());
                 LogEvent.log(

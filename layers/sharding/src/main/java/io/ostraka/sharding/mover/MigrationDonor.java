@@ -66,6 +66,9 @@ final class MigrationDonor {
     private static final int MAX_LATE_CATCH_UPS = 7;
     private static final int MAX_ATTEMPTS = 1_000;
 
+    /** Aborts a migration whose recipient is reachable but cannot connect to the donor. */
+    private static final int MAX_SILENT_RESTARTS = 40;
+
     /** Between two looks at whether a prepared transaction is decided. */
     private static final long DECISION_LOOKS_MILLIS = 100;
 
@@ -289,7 +292,6 @@ final class MigrationDonor {
                     planned(entry).key());
         }
         callRecipient(request.toBson());
-        pull.heard(parts.clock().nanos());
     }
 
     /** What the recipient makes its part of the collection from. */
@@ -341,12 +343,20 @@ final class MigrationDonor {
     }
 
     private void awaitCaughtUp() {
+        int restarts = 0;
         while (!pull.isCaughtUp()) {
-            long silent = parts.clock().nanos() - pull.heardNanos();
-            if (silent > parts.limits().silenceMillis() * 1_000_000) {
+            long heard = pull.heardNanos();
+            awaitPull(pull::isCaughtUp, parts.limits().silenceMillis());
+            if (pull.isCaughtUp() || heard != pull.heardNanos()) {
+                restarts = 0;
+            } else {
+                if (++restarts > MAX_SILENT_RESTARTS) {
+                    throw ErrorCode.OPERATION_FAILED.because(
+                            "Shard '%s' accepted the migration but is not requesting data. Check that it can reach %s.",
+                            plan.to(), self);
+                }
                 startRecipient();
             }
-            awaitPull(pull::isCaughtUp, parts.limits().silenceMillis());
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A network that loses connections: before a request is sent, after it is sent, and when its answer arrives; and on which
@@ -36,6 +37,7 @@ public final class LossyNetwork implements Network {
     private volatile boolean whole = true;
     private volatile long largeReplySeconds;
     private volatile Consumer<byte[]> observer = _ -> {};
+    private volatile Predicate<byte[]> dropped = _ -> false;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong frames = new AtomicLong();
     private final AtomicLong late = new AtomicLong();
@@ -70,6 +72,11 @@ public final class LossyNetwork implements Network {
     /** Shows each request to an observer just before it is sent. */
     public void observe(Consumer<byte[]> requests) {
         observer = requests;
+    }
+
+    /** Loses the connection instead of sending a matching request. */
+    public void drop(Predicate<byte[]> requests) {
+        dropped = requests;
     }
 
     public long framesSent() {
@@ -157,7 +164,7 @@ public final class LossyNetwork implements Network {
                 }
                 pause(nanos);
             }
-            if (happens(loses)) {
+            if (happens(loses) || dropped.test(frame)) {
                 throw lose();
             }
             link.send(frame);

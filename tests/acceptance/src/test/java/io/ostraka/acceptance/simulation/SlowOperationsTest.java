@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -161,6 +163,21 @@ class SlowOperationsTest {
                     () -> world.stepDown(1, OVER_AN_HOUR),
                     () -> assertThatThrownBy(() -> run("d", "{drop: 'c'}"))
                             .hasMessageContainingAll("shard1", "continues in the background")));
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void migrationFailsIfTheRecipientCannotReachTheDonor() throws Exception {
+        simulate(() -> {
+            insert("c", 10, "");
+            String move = "{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}";
+            network.drop(frame -> new String(frame, StandardCharsets.ISO_8859_1).contains(MoveSessionsRequest.NAME));
+            assertThatThrownBy(() -> run("admin", move)).hasMessageContainingAll("shard1", "Check that it can reach");
+            network.drop(_ -> false);
+            run("admin", move);
+            world.settle();
+            assertThat(count("c", "{}")).isEqualTo(10);
         });
     }
 
