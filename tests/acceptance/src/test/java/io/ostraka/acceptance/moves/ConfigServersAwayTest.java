@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,33 @@ class ConfigServersAwayTest {
             batch.add(new Document("_id", i).append("k", i).append("filler", "x".repeat(1_000)));
         }
         return batch;
+    }
+
+    @Test
+    @Tag("long")
+    void aDonorWhoseCommitTimesOutLeavesItsCriticalSection(@TempDir Path folder) {
+        try (ClusterByHand cluster = new ClusterByHand(folder, 1)) {
+            cluster.shard("donor", 1);
+            cluster.shard("recipient", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient config =
+                            ClusterByHand.direct(cluster.members("config").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'donor'}");
+                admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+                new Admin(config)
+                        .run(
+                                "{configureFailPoint: 'failCommand', mode: {times: 2}, data: "
+                                        + "{failCommands: ['_configsvrCommitMove'], failInternalCommands: true, errorCode: 50}}");
+                String move = "{moveChunk: 'd.c', find: {k: 0}, to: 'recipient'}";
+                assertThat(admin.refusal(move)).isEqualTo(96);
+
+                MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+                data.insertOne(new Document("k", 0));
+                admin.run(move);
+                assertThat(data.countDocuments()).isOne();
+            }
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,16 @@ public final class MigrationRunner implements AutoCloseable {
     public record Outcome(Decision decision, String reason) {}
 
     private static final long RETRY_PAUSE_MILLIS = 200;
+
+    /** Errors that can stop a donor in its critical section. It leaves that only if it runs again and reads the decision. */
+    private static final Set<ErrorCode> INTERRUPTIONS = Set.of(
+            ErrorCode.MAX_TIME_MS_EXPIRED,
+            ErrorCode.LOCK_TIMEOUT,
+            ErrorCode.TEMPORARILY_UNAVAILABLE,
+            ErrorCode.EXCEEDED_MEMORY_LIMIT,
+            ErrorCode.INTERRUPTED,
+            ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE,
+            ErrorCode.CONFIG_SERVER_UNREACHABLE);
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRunner.class);
 
@@ -147,6 +158,9 @@ public final class MigrationRunner implements AutoCloseable {
             // The donor cannot: unless the plan was decided already, it ends here.
             reason = e.getMessage();
             plans.settle(plan.id(), reason);
+            if (INTERRUPTIONS.contains(e.code())) {
+                throw e;
+            }
         }
         Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
         if (decision == Decision.ABORTED) {
