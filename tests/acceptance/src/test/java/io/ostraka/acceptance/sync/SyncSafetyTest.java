@@ -200,6 +200,7 @@ class SyncSafetyTest {
 
     @Test
     void aPlanChangesTheSharding(@TempDir Path directory) throws IOException {
+        source.run("{create: 'lines', clusteredIndex: {key: {_id: 1}, unique: true, name: 'd'}}");
         source.run("{insert: 'lines', documents: [{user: 1, sku: 5}]}");
         source.run("""
         {createIndexes: 'lines', indexes: [{name: 'a', key: {sku: 1}, partialFilterExpression: {open: true}},
@@ -209,7 +210,7 @@ class SyncSafetyTest {
           {namespace: "shop.users", shard: true, key: {_id: 1}, globalUniqueIndexes: true, reason: "text",
            zones: [{zone: "EU", min: {_id: 2}, max: {_id: {$maxKey: 1}}}]},
           {namespace: "shop.lines", shard: true, key: {user: 1}, colocateWith: "shop.users",
-           globalUniqueIndexes: true, globalIndexes: [{key: {sku: 1}, name: "b"}]}]}
+           globalUniqueIndexes: true, globalIndexes: [{key: {sku: 1}, name: "b"}, {key: {_id: 1}, name: "d"}]}]}
         """).toString();
         assertThat(source.start("", target, "--plan", plan).exitsWith(1)).contains("zone 'EU'");
         target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
@@ -225,7 +226,7 @@ class SyncSafetyTest {
             assertThat(target.collection("lines").listIndexes())
                     .filteredOn(index -> index.containsKey("global"))
                     .extracting(index -> index.getString("name"))
-                    .containsExactlyInAnyOrder("b", "c");
+                    .containsExactlyInAnyOrder("b", "c", "d");
             MongoDatabase config = target.client.getDatabase("config");
             assertThat(config.getCollection("collections")
                             .find(doc("_id", "shop.lines"))

@@ -81,8 +81,12 @@ public final class Catalog {
 
     private static List<BsonDocument> indexes(Endpoint side, String namespace) {
         return side.collection(namespace).listIndexes(BsonDocument.class).into(new ArrayList<>()).stream()
-                .filter(index -> !flag(index, "clustered")
-                        && (!text(index, "name").equals("_id_") || index.containsKey("global")))
+                // A clustered index is created with its collection, and otherwise acts as the _id index.
+                .map(index -> flag(index, "clustered")
+                        ? Bsons.merge(
+                                Bsons.without(index, List.of("clustered", "unique", Indexes.TTL)), doc("name", "_id_"))
+                        : index)
+                .filter(index -> !text(index, "name").equals("_id_") || index.containsKey("global"))
                 .map(index -> Bsons.without(index, List.of("v", "ns", "background")))
                 .toList();
     }
