@@ -12,7 +12,6 @@ import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.IndexedLookups;
 import io.ostraka.lab.simulation.QueryRouting;
 import io.ostraka.lab.simulation.SortedKeys;
-import io.ostraka.query.filter.FilterBounds;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.NullMarked;
  * Everything measured for one key.
  *
  * @param keyUpdateShare the share of queries that change a key field
- * @param rejectedUpsertShare the share of queries that are multi-document upserts without the whole key
  * @param tenantsAffected the share of tenants with data on a shard, averaged over the shards that hold data
  * @param assumedRising the field whose order was simulated, if that is a worst case and not the probable order
  */
@@ -38,7 +36,6 @@ public record Measures(
         Growth growth,
         QueryRouting routing,
         double keyUpdateShare,
-        double rejectedUpsertShare,
         Optional<Double> tenantsAffected,
         ShardLoad load,
         Optional<String> assumedRising) {
@@ -57,12 +54,6 @@ public record Measures(
                 growth,
                 routing,
                 keyUpdateShare,
-                share(
-                        data.queries(),
-                        query -> query.multiUpsert()
-                                && !FilterBounds.equalities(query.filter())
-                                        .keySet()
-                                        .containsAll(paths)),
                 scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())),
                 ShardLoad.of(growth, routing.all(), keyUpdateShare, data, scenario.shards()),
                 assumedRising);

@@ -8,7 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
-import io.ostraka.lab.model.Query;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.QueryRouting;
@@ -42,6 +42,7 @@ final class Scorer {
         Scorer scorer = new Scorer(measures, data, scenario);
         scorer.scoreDistribution();
         scorer.scoreQueries();
+        scorer.costs.addAll(BrokenStatements.under(measures.key(), data, scenario.target()));
         scorer.scoreOperation(usage);
         return new Candidate(
                 measures,
@@ -152,25 +153,11 @@ final class Scorer {
                     "key updates",
                     0.05 + 0.95 * measures.load().penalty(measures.load().keyUpdates()),
                     percent(measures.keyUpdateShare())
-                            + " of the queries change a key field, which can move a document to another shard",
+                            + " of the queries change a key field, which can move a document to another shard"
+                            + (scenario.target() == Product.MONGODB
+                                    ? " (MongoDB rejects that in a batch of several updates)"
+                                    : ""),
                     true);
-        }
-        data.queries().stream()
-                .filter(query -> query.flags().contains(Query.Flag.MULTI)
-                        && measures.key().fields().stream().map(FieldPath::of).anyMatch(query::modifies))
-                .findFirst()
-                .ifPresent(
-                        query -> add(
-                                "failing updates",
-                                0.3,
-                                Formats.excerpt(query.shape())
-                                        + " has multi: true, so it fails if it changes a key field (update one document at a time)"));
-        if (measures.rejectedUpsertShare() > 0) {
-            add(
-                    "failing upserts",
-                    0.3,
-                    percent(measures.rejectedUpsertShare())
-                            + " of the queries are multi-document upserts without the whole key, which fail");
         }
     }
 
@@ -207,16 +194,6 @@ final class Scorer {
             add("unused field", 0.08, "no known query selects by " + Formats.name(leading));
         }
         CollectionInfo collection = data.collection();
-        if (data.indirectUses().contains(Dataset.IndirectUse.DEFAULT_MERGE)
-                && !collection.isShardedBy(key)
-                && !key.fields().stream()
-                        .allMatch(field -> FieldPath.of(field).first().equals("_id"))) {
-            add(
-                    "changed $merge",
-                    0.05,
-                    "a $merge without 'on' will also match by the shard key, and fails unless its documents have every key field",
-                    true);
-        }
         if (collection.currentKey().isPresent() && !collection.isShardedBy(key)) {
             boolean refines = collection.isRefinedBy(key);
             add(

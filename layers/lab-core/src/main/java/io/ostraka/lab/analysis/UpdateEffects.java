@@ -122,6 +122,11 @@ final class UpdateEffects {
     }
 
     private boolean isSave(Query query) {
+        if (query.flags().contains(Query.Flag.MULTI)
+                && !FilterBounds.equalities(query.filter()).containsKey(FieldPath.of("_id"))) {
+            // An update of many documents saves no object, however many fields it sets.
+            return false;
+        }
         return query.assignments().replacement() || query.assignments().fields() >= Math.max(2, 0.6 * meanFields);
     }
 

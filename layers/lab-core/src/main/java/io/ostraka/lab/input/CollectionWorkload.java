@@ -1,16 +1,32 @@
 package io.ostraka.lab.input;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.bson.BsonNumber;
 import org.jspecify.annotations.NullMarked;
 
 /** A bounded sample of one collection's queries, and the counts of its operations. */
 @NullMarked
 final class CollectionWorkload {
+    private static final int MAX_UPDATE_KINDS = 1_000;
+
+    private record UpdateKind(String shape, List<FieldPath> modified, Set<Query.Flag> flags) {
+        static UpdateKind of(Query query) {
+            return new UpdateKind(query.shape(), query.modified(), query.flags());
+        }
+    }
+
+    /** One statement that a key breaks matters however rare it is, so these are kept beside the sample. */
+    private final Map<UpdateKind, Query> multiUpdates = new LinkedHashMap<>();
+
+    private long multiUpdateBytesLeft;
     private final Reservoir<Query> queries;
     private long inserts;
     private long incomplete;
@@ -18,6 +34,7 @@ final class CollectionWorkload {
 
     CollectionWorkload(int maxQueries, long maxBytes) {
         queries = new Reservoir<>(maxQueries, maxBytes);
+        multiUpdateBytesLeft = maxBytes / 4;
     }
 
     void add(LogReader.Statement statement) {
@@ -30,8 +47,8 @@ final class CollectionWorkload {
             incomplete++;
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
-                    .ifPresent(query ->
-                            queries.add(query, RawDocument.of(statement.body()).size()));
+                    .ifPresent(
+                            query -> add(query, RawDocument.of(statement.body()).size()));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());
             }
@@ -40,6 +57,22 @@ final class CollectionWorkload {
 
     void add(JoinParser.ForeignRead read) {
         queries.add(read.query(), read.bytes());
+    }
+
+    private void add(Query query, int bytes) {
+        queries.add(query, bytes);
+        if (query.flags().contains(Query.Flag.MULTI)
+                && multiUpdates.size() < MAX_UPDATE_KINDS
+                && bytes <= multiUpdateBytesLeft
+                && multiUpdates.putIfAbsent(UpdateKind.of(query), query) == null) {
+            multiUpdateBytesLeft -= bytes;
+        }
+    }
+
+    List<Query> rareMultiUpdates() {
+        Map<UpdateKind, Query> rare = new LinkedHashMap<>(multiUpdates);
+        queries().forEach(query -> rare.remove(UpdateKind.of(query)));
+        return List.copyOf(rare.values());
     }
 
     long total() {

@@ -91,6 +91,7 @@ public final class DatabaseWorkload {
                 collection,
                 sample,
                 workload.queries(),
+                workload.rareMultiUpdates(),
                 workload.total(),
                 workload.inserts(),
                 reader.indirectUses(collection.namespace()),

@@ -4,11 +4,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.lab.model.Dataset.IndirectUse;
 import java.util.Collections;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
@@ -16,7 +13,6 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Extracts statements from log entries, profiler entries, sampled queries and command documents. */
 @NullMarked
@@ -57,7 +53,6 @@ public final class LogReader {
     }
 
     private static final int MAX_CONNECTIONS = 100_000;
-    private static final int MAX_OUT_TARGETS = 10_000;
     private static final BsonString EMPTY = new BsonString("");
     private static final List<String> DATA_COMMANDS = List.of(
             "find",
@@ -87,7 +82,7 @@ public final class LogReader {
     /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
     private final Set<String> loggedStatements = new HashSet<>();
 
-    private final Map<String, Set<IndirectUse>> outTargets = new HashMap<>();
+    private final IndirectUses indirectUses = new IndirectUses();
     private boolean sampled;
     private boolean profiledWithoutSession;
     private long records;
@@ -124,7 +119,9 @@ public final class LogReader {
             addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
         } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {
             addOperation(record, typeOf(record, "op"), false);
-        } else if (!commandName(record).isEmpty()) {
+        } else if (!commandName(record).isEmpty()
+                || record.isString("renameCollection")
+                || record.isString("mapReduce")) {
             addCommand(commandName(record), "", record, false);
         } else if (Collections.disjoint(record.keySet(), OTHER_COMMAND_FIELDS)) {
             throw new IllegalArgumentException(
@@ -201,7 +198,7 @@ public final class LogReader {
         }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
         String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
-        noteOutTarget(database, command);
+        indirectUses.add(database, command);
         if (name.equals("bulkWrite")) {
             addBulkWrite(command, truncated);
         } else if (!truncated && (name.equals("update") || name.equals("delete"))) {
@@ -209,30 +206,6 @@ public final class LogReader {
                     .forEach(statement -> addStatement(name, namespace, statement.asDocument(), command, false));
         } else if (DATA_COMMANDS.contains(name)) {
             addStatement(name.equals("findandmodify") ? "findAndModify" : name, namespace, command, command, truncated);
-        }
-    }
-
-    private void noteOutTarget(String database, BsonDocument command) {
-        if (outTargets.size() < MAX_OUT_TARGETS
-                && command.get("pipeline") instanceof BsonArray stages
-                && !stages.isEmpty()
-                && stages.getLast() instanceof BsonDocument last) {
-            addOutput(database, last.get("$out"), IndirectUse.OUT);
-            BsonValue merge = last.get("$merge");
-            if (merge instanceof BsonDocument options) {
-                merge = options.containsKey("on") ? null : options.get("into");
-            }
-            addOutput(database, merge, IndirectUse.DEFAULT_MERGE);
-        }
-    }
-
-    private void addOutput(String database, @Nullable BsonValue target, IndirectUse use) {
-        if (target instanceof BsonDocument full) {
-            addOutput(full.containsKey("db") ? text(full, "db") : database, full.get("coll"), use);
-        } else if (target instanceof BsonString name) {
-            outTargets
-                    .computeIfAbsent(database + "." + name.getValue(), _ -> EnumSet.noneOf(IndirectUse.class))
-                    .add(use);
         }
     }
 
@@ -283,9 +256,7 @@ public final class LogReader {
     }
 
     Set<IndirectUse> indirectUses(Namespace namespace) {
-        Set<IndirectUse> uses = EnumSet.noneOf(IndirectUse.class);
-        uses.addAll(outTargets.getOrDefault(namespace.toString(), Set.of()));
-        uses.addAll(outTargets.getOrDefault("." + namespace.collection(), Set.of()));
+        Set<IndirectUse> uses = indirectUses.of(namespace);
         if (sampled && views.anyOn(namespace.collection())) {
             uses.add(IndirectUse.UNSAMPLED_VIEW);
         }

@@ -87,6 +87,7 @@ public final class QuerySampler {
                 collection,
                 sample,
                 workload.queries(),
+                workload.rareMultiUpdates(),
                 workload.total(),
                 workload.inserts(),
                 reader.indirectUses(collection.namespace()),

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Everything that was read about one collection.
  *
+ * @param rareMultiUpdates an example of each kind of update with {@code multi: true} that {@code queries} lacks
  * @param totalQueries the number of queries that {@code queries} was drawn from
  * @param inserts the number of documents inserted beside these queries; zero if the source records no inserts
  * @param transactions the logged transactions that use the collection, counted by shape
@@ -19,6 +20,7 @@ public record Dataset(
         CollectionInfo collection,
         Sample sample,
         List<Query> queries,
+        List<Query> rareMultiUpdates,
         long totalQueries,
         long inserts,
         Set<IndirectUse> indirectUses,
@@ -32,6 +34,14 @@ public record Dataset(
         OUT,
         /** An aggregation writes it with a {@code $merge} that has no {@code on}. */
         DEFAULT_MERGE,
+        /** An aggregation upserts into it with a {@code $merge} on {@code _id}. */
+        MERGE_ON_ID,
+        /** A {@code mapReduce} writes it. */
+        MAP_REDUCE,
+        /** A {@code renameCollection} replaces it. */
+        RENAME_TARGET,
+        /** A transaction reads it with {@code distinct}. */
+        DISTINCT_IN_TRANSACTION,
         /** It has a view, whose reads the query analyzer's samples can lack. */
         UNSAMPLED_VIEW
     }
@@ -41,6 +51,7 @@ public record Dataset(
                 collection,
                 documents,
                 workload,
+                rareMultiUpdates,
                 totalQueries,
                 inserts,
                 indirectUses,
@@ -51,6 +62,15 @@ public record Dataset(
 
     public Dataset withCollection(CollectionInfo replacement) {
         return new Dataset(
-                replacement, sample, queries, totalQueries, inserts, indirectUses, transactions, skippedRecords, notes);
+                replacement,
+                sample,
+                queries,
+                rareMultiUpdates,
+                totalQueries,
+                inserts,
+                indirectUses,
+                transactions,
+                skippedRecords,
+                notes);
     }
 }

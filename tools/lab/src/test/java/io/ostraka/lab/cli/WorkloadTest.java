@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,10 @@ class WorkloadTest {
     Path directory;
 
     private LabRun analyze(String index, String log) throws IOException {
+        return analyze(index, log, "ostraka");
+    }
+
+    private LabRun analyze(String index, String log, String target) throws IOException {
         Path documents = Files.write(
                 directory.resolve("c.json"),
                 IntStream.range(0, 300)
@@ -30,6 +35,7 @@ class WorkloadTest {
                 directory.resolve("c.metadata.json"), "{indexes: [{name: 'i', key: {code: 1}, " + index + "}]}");
         LabRun run = LabRun.of(
                 "--json",
+                "--target=" + target,
                 "--collection=shop.c",
                 "--key",
                 KEY,
@@ -83,11 +89,39 @@ class WorkloadTest {
                 .doesNotContain("changed $merge");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{distinct: 'c', key: 'code', autocommit: false} | failing distinct | true | false",
+                "{distinct: 'c', key: 'code'} | failing distinct | false | false",
+                "{aggregate: 'o', pipeline: [{$merge: {into: 'c', on: ['_id']}}]} | failing $merge | true | false",
+                "{mapReduce: 'o', out: {merge: 'c'}} | failing mapReduce | true | false",
+                "{renameCollection: 'shop.o', to: 'shop.c', dropTarget: true} | replaced by rename | true | true"
+            })
+    void warnsOfCommandsThatShardingBreaks(String log, String problem, boolean mongodb, boolean ostraka)
+            throws IOException {
+        assertThat(analyze("v: 2", log, "mongodb").problems(KEY).contains(problem))
+                .isEqualTo(mongodb);
+        assertThat(problems(log).contains(problem)).isEqualTo(ostraka);
+    }
+
+    @Test
+    @Tag("long")
+    void reportsAFailingUpdateThatTheQuerySampleOmits() throws IOException {
+        String log = "{update: 'c', updates: [{q: {code: 1}, multi: true, upsert: true, u: {$set: {owner: 2}}}]}"
+                + "\n{find: 'c'}".repeat(120_000);
+        assertThat(problems(log)).contains("failing updates", "failing upserts").doesNotContain("key updates");
+    }
+
     @Test
     void aMultiUpdateOfTheKeyFails() throws IOException {
         String update = "{update: 'c', updates: [{q: {owner: 1}, multi: true, u: {$set: ";
         assertThat(problems(update + "{owner: 2}}}]}")).contains("failing updates");
         assertThat(problems(update + "{owner: 1, version: 2}}}]}")).doesNotContain("failing updates");
+        String wide = "{owner: 37, code: 0, version: 0}}}]}";
+        assertThat(problems(update.replace("owner", "version") + wide)).contains("failing updates");
+        assertThat(problems(update.replace("owner", "_id") + wide)).doesNotContain("failing updates");
     }
 
     @ParameterizedTest
