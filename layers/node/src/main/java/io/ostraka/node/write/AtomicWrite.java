@@ -54,6 +54,23 @@ public final class AtomicWrite {
      */
     public <T> T run(
             Collection<Namespace> collections, Collection<Namespace> ownershipOf, Operation operation, Body<T> body) {
+        return run(collections, ownershipOf, operation, operation, body);
+    }
+
+    /**
+     * Runs a body as {@link #run} does, but the deadline applies only until the write is proposed. A timeout therefore means
+     * that nothing was written. Only a kill or a step-down leaves the outcome unknown.
+     */
+    public <T> T runToOutcome(Collection<Namespace> collections, Operation operation, Body<T> body) {
+        return run(collections, List.of(), operation, operation.unhurried(), body);
+    }
+
+    private <T> T run(
+            Collection<Namespace> collections,
+            Collection<Namespace> ownershipOf,
+            Operation operation,
+            Operation onceProposed,
+            Body<T> body) {
         Term term = parts.terms().current();
         operation.checkAlive(); // a task of an earlier leadership must not write in this one
         Set<Namespace> shared = new HashSet<>(ownershipOf);
@@ -67,8 +84,13 @@ public final class AtomicWrite {
                 evaluation.changes.markOfServer();
                 T result = body.evaluate(evaluation);
                 evaluation.unique.values().forEach(UniqueCheck::close);
+                if (evaluation.changes.isEmpty()) {
+                    operation.writes().clearTime();
+                    return result;
+                }
                 proposed = true;
-                parts.proposer().propose(locks, evaluation.changes, operation);
+                var outcome = parts.proposer().submit(locks, evaluation.changes, operation);
+                parts.proposer().await(locks, outcome, evaluation.changes, onceProposed);
                 return result;
             }
         } finally {

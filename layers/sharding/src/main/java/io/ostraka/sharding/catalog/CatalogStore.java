@@ -35,7 +35,7 @@ public interface CatalogStore {
     /**
      * Stores all changes or none. When this returns they are durable and applied.
      *
-     * @throws io.ostraka.core.error.CommandException if this process may not write, or the outcome is unknown
+     * @throws io.ostraka.core.error.CommandException if nothing was stored, or if this process has stepped down; only then is the outcome unknown
      */
     void commit(List<Change> changes);
 

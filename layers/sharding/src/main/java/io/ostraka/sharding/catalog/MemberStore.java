@@ -33,7 +33,7 @@ import org.bson.BsonValue;
 
 /** The {@code config} database of a member. Each commit is one proposal. */
 public final class MemberStore implements CatalogStore {
-    /** Within which a commit must be decided. */
+    /** The timeout for proposing a commit, and for replicating a no-op. */
     private static final long COMMIT_MILLIS = 30_000;
 
     private final Views views;
@@ -145,7 +145,9 @@ public final class MemberStore implements CatalogStore {
                 case Change.Delete(var name, var ignored) -> collections.add(namespace(name));
             }
         }
-        atomicWrite.run(collections, List.of(), operation(), evaluation -> {
+        // The caller decided under a catalog lock. Releasing that with the write pending would let the next holder
+        // contradict it.
+        atomicWrite.runToOutcome(collections, operation(), evaluation -> {
             for (Change change : changes) {
                 switch (change) {
                     case Change.Put(var name, var document) -> evaluation.put(namespace(name), document);

@@ -13,6 +13,7 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,51 @@ class ConfigServersAwayTest {
             batch.add(new Document("_id", i).append("k", i).append("filler", "x".repeat(1_000)));
         }
         return batch;
+    }
+
+    @Test
+    @Tag("long")
+    void aMigrationCommitThatReplicatesLateIsNotAborted(@TempDir Path folder) {
+        try (ClusterByHand cluster = new ClusterByHand(folder, 2)) {
+            cluster.shard("donor", 1);
+            cluster.shard("recipient", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient donor =
+                            ClusterByHand.direct(cluster.members("donor").getFirst());
+                    MongoClient recipient =
+                            ClusterByHand.direct(cluster.members("recipient").getFirst());
+                    MongoClient secondary =
+                            ClusterByHand.direct(cluster.members("config").getLast())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'recipient'}");
+                admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+                admin.run("{moveChunk: 'd.c', find: {k: 0}, to: 'donor', _waitForDelete: true}");
+                MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+                data.insertOne(new Document("k", 0));
+
+                // The recipient holds the migration back until the config servers have stopped replicating.
+                new Admin(recipient).run("{fsync: 1, lock: true}");
+                CompletableFuture<Document> move = CompletableFuture.supplyAsync(
+                        () -> admin.run("{moveChunk: 'd.c', find: {k: 0}, to: 'recipient'}"),
+                        Thread::startVirtualThread);
+                MongoCollection<Document> donations = new Admin(donor).config("donations");
+                Awaiting.await(() -> donations.countDocuments() == 1);
+                new Admin(secondary).run("{fsync: 1, lock: true}");
+                new Admin(recipient).run("{fsyncUnlock: 1}");
+                Awaiting.await(() -> donations.countDocuments(Filters.eq("state", "COMMITTING")) == 1);
+                // This request outlasts the 30-second timeouts of the donor and the catalog.
+                assertThat(admin.refusal("{moveChunk: 'd.c', find: {k: 0}, to: 'recipient', maxTimeMS: 35000}"))
+                        .isEqualTo(50);
+                new Admin(secondary).run("{fsyncUnlock: 1}");
+
+                var _ = move.join();
+                assertThat(admin.owners("d.c")).containsExactly("recipient");
+                cluster.stopConfigServers();
+                cluster.startConfigServers();
+                admin.run("{flushRouterConfig: 1}");
+                assertThat(data.countDocuments()).isOne();
+            }
+        }
     }
 
     @Test
