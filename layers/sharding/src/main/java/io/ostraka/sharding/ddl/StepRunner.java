@@ -49,7 +49,11 @@ final class StepRunner {
                 write.run();
                 return;
             } catch (CommandException e) {
-                backoff.orStop(e);
+                if (e.code() == ErrorCode.TEMPORARILY_UNAVAILABLE) {
+                    backoff.pause();
+                } else {
+                    backoff.orStop(e);
+                }
             }
         }
     }

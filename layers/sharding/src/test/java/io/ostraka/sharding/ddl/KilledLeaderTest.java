@@ -4,6 +4,7 @@ import static io.ostraka.sharding.ddl.MortalCluster.A;
 import static io.ostraka.sharding.ddl.MortalCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -263,6 +264,27 @@ class KilledLeaderTest {
                     cluster.indexes.toString(),
                     cluster.log());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Change.class)
+    void aBusyCatalogLeavesNoOperationUnfinished(Change change) {
+        MortalCluster undisturbed = cluster(change);
+        run(undisturbed.new Leader(LIVES_ON), change);
+        MortalCluster cluster;
+        int commits = 0;
+        do {
+            cluster = cluster(change);
+            cluster.commitsUntilBusy = commits++;
+            MortalCluster.Leader leader = cluster.new Leader(LIVES_ON);
+            Throwable failure = catchThrowable(() -> leader.driver.run(change.make.get(), deadline()));
+            assertThat(cluster.blocked).isEmpty();
+            assertThat(cluster.store.find(CoordinatorDriver.COORDINATORS, new BsonDocument()))
+                    .isEmpty();
+            if (failure == null) {
+                assertThat(Outcome.of(cluster)).isEqualTo(Outcome.of(undisturbed));
+            }
+        } while (cluster.commitsUntilBusy < 0);
     }
 
     @ParameterizedTest

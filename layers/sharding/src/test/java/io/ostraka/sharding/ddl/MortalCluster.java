@@ -75,6 +75,9 @@ final class MortalCluster {
     /** How often it does so yet. */
     int refusals = Integer.MAX_VALUE;
 
+    /** The number of commits before one that a full replication queue rejects; negative for none. */
+    int commitsUntilBusy = -1;
+
     private final Ids ids = new Ids(Clock.SYSTEM, new Random(7));
 
     /** One life of the leading process. */
@@ -107,6 +110,12 @@ final class MortalCluster {
 
         boolean isDead() {
             return points > dies;
+        }
+
+        private void admitCommit() {
+            if (commitsUntilBusy-- == 0) {
+                throw ErrorCode.TEMPORARILY_UNAVAILABLE.because("busy");
+            }
         }
 
         private void point() {
@@ -147,6 +156,7 @@ final class MortalCluster {
         @Override
         public void commit(List<Change> changes) {
             leader.point();
+            leader.admitCommit();
             inner.commit(changes);
             leader.point();
         }
