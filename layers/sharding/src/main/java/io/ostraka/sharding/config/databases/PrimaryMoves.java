@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -18,9 +19,11 @@ import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
 import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.remote.Interruptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -55,6 +58,19 @@ public final class PrimaryMoves implements Jobs {
 
     @Override
     public void movePrimary(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
+        try {
+            move(database, asked, to, onlyFromThere);
+        } catch (CommandException error) {
+            if (Interruptions.includes(error) && primary(database).equals(to)) {
+                // The coordinator retries this error. A client's retry would skip the cleanup.
+                throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
+                        "The cleanup after movePrimary of '%s' was interrupted: %s", database, error.getMessage());
+            }
+            throw error;
+        }
+    }
+
+    private void move(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
         Operation operation = operations.get();
         ShardId now = primary(database);
         // Another move may have ended while this one waited for it.
@@ -70,14 +86,17 @@ public final class PrimaryMoves implements Jobs {
                 // none of them was
                 // made since, and clients may have one of the name on the new primary.
                 dropEmptied(from, untracked(database, from, operation), operation);
+                dropStaleViews(database, from, Map.of(), operation);
+            } else {
+                dropStaleViews(database, to, uuids(views(database, from, operation)), operation);
             }
             Map<Namespace, UUID> moved = moveAll(database, from, to, operation);
-            Map<Namespace, UUID> views = copyViews(database, from, to, operation);
+            List<BsonDocument> views = copyViews(database, from, to, operation);
             if (!commit(database, from, to, moved, views, operation)) {
                 continue;
             }
             settle(from, to, moved, operation);
-            dropEmptied(from, views, operation);
+            dropEmptied(from, uuids(views), operation);
             boolean more = !untracked(database, from, operation).isEmpty()
                     || !views(database, from, operation).isEmpty();
             if (!more) {
@@ -93,14 +112,14 @@ public final class PrimaryMoves implements Jobs {
      * Gives the database its new primary, if everything has been moved: what a client made on the old one after that would be seen
      * by nobody, and another of its name would be made on the new one.
      *
-     * @return false if something was made meanwhile, which must be moved first
+     * @return false if something was created or a view has changed meanwhile, which must be moved first
      */
     private boolean commit(
             String database,
             ShardId from,
             ShardId to,
             Map<Namespace, UUID> moved,
-            Map<Namespace, UUID> views,
+            List<BsonDocument> views,
             Operation operation) {
         BsonDocument forget = new LeaveDatabaseRequest(database, Optional.empty()).toBson();
         BsonDocument leave =
@@ -111,9 +130,8 @@ public final class PrimaryMoves implements Jobs {
         try {
             BsonDocument unusedClosed =
                     services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
-            Map<Namespace, UUID> viewsNow = new TreeMap<>();
-            views(database, from, operation).forEach(view -> put(viewsNow, view));
-            if (untracked(database, from, operation).isEmpty() && viewsNow.equals(views)) {
+            Set<BsonDocument> viewsNow = Set.copyOf(views(database, from, operation));
+            if (untracked(database, from, operation).isEmpty() && viewsNow.equals(Set.copyOf(views))) {
                 DatabaseRow unusedNow = services.changes().movePrimary(database, to, moved);
                 done = true;
             }
@@ -156,10 +174,29 @@ public final class PrimaryMoves implements Jobs {
         return reply.getArray("views").stream().map(BsonValue::asDocument).toList();
     }
 
+    private static Map<Namespace, UUID> uuids(List<BsonDocument> views) {
+        Map<Namespace, UUID> uuids = new TreeMap<>();
+        views.forEach(view -> put(uuids, view));
+        return uuids;
+    }
+
+    /** Drops the views that an earlier attempt left on a shard, unless it is the primary. Clients may have changed or dropped them. */
+    private void dropStaleViews(String database, ShardId shard, Map<Namespace, UUID> keep, Operation operation) {
+        Map<Namespace, UUID> stale = uuids(views(database, shard, operation));
+        keep.forEach(stale::remove);
+        if (!stale.isEmpty()) {
+            services.store().confirm(); // A deposed config server primary may not know the primary shard.
+            if (!primary(database).equals(shard)) {
+                dropEmptied(shard, stale, operation);
+            }
+        }
+    }
+
     /** Views have no documents: they are made anew, and dropped where they were when the database has moved. */
-    private Map<Namespace, UUID> copyViews(String database, ShardId from, ShardId to, Operation operation) {
-        Map<Namespace, UUID> copied = new TreeMap<>();
-        for (BsonDocument view : views(database, from, operation)) {
+    private List<BsonDocument> copyViews(String database, ShardId from, ShardId to, Operation operation) {
+        List<BsonDocument> copied = views(database, from, operation);
+        dropStaleViews(database, to, uuids(copied), operation);
+        for (BsonDocument view : copied) {
             BsonDocument unused = call(
                     to,
                     new CreateCollectionRequest(
@@ -170,7 +207,6 @@ public final class PrimaryMoves implements Jobs {
                                     Optional.empty())
                             .toBson(),
                     operation);
-            put(copied, view);
         }
         return copied;
     }

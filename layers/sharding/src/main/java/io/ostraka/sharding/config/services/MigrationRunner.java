@@ -14,10 +14,10 @@ import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
+import io.ostraka.sharding.remote.Interruptions;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,16 +37,6 @@ public final class MigrationRunner implements AutoCloseable {
     public record Outcome(Decision decision, String reason) {}
 
     private static final long RETRY_PAUSE_MILLIS = 200;
-
-    /** Errors that can stop a donor in its critical section. It leaves that only if it runs again and reads the decision. */
-    private static final Set<ErrorCode> INTERRUPTIONS = Set.of(
-            ErrorCode.MAX_TIME_MS_EXPIRED,
-            ErrorCode.LOCK_TIMEOUT,
-            ErrorCode.TEMPORARILY_UNAVAILABLE,
-            ErrorCode.EXCEEDED_MEMORY_LIMIT,
-            ErrorCode.INTERRUPTED,
-            ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE,
-            ErrorCode.CONFIG_SERVER_UNREACHABLE);
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRunner.class);
 
@@ -158,7 +148,8 @@ public final class MigrationRunner implements AutoCloseable {
             // The donor cannot: unless the plan was decided already, it ends here.
             reason = e.getMessage();
             plans.settle(plan.id(), reason);
-            if (INTERRUPTIONS.contains(e.code())) {
+            if (Interruptions.includes(e)) {
+                // The donor leaves its critical section only if it runs again and reads the decision.
                 throw e;
             }
         }
