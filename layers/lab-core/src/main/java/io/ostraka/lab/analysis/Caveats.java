@@ -23,6 +23,12 @@ final class Caveats {
     static List<String> doubts(Dataset data, Scenario scenario) {
         List<String> notes = new ArrayList<>();
         List<SampledDocument> documents = data.sample().documents();
+        if (!data.collection().encryptedFields().isEmpty()) {
+            notes.add(
+                    scenario.target() == Product.OSTRAKA
+                            ? "The collection uses Queryable Encryption, which Ostraka does not support. Decrypt it before migrating, and analyze it again."
+                            : "The collection uses Queryable Encryption, so MongoDB does not sample its queries, and logs and profiles omit those that use encryption. Record the application's commands for --queries.");
+        }
         if (data.queries().isEmpty()) {
             notes.add(
                     "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: pass --queries, or enable "

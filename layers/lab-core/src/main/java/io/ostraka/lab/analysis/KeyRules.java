@@ -43,10 +43,21 @@ public final class KeyRules {
         if (BsonBoolean.TRUE.equals(collection.options().get("capped"))) {
             return Optional.of("a capped collection cannot be sharded");
         }
+        if (collection.isEncryptionMetadata()) {
+            return Optional.of("a metadata collection of Queryable Encryption cannot be sharded");
+        }
         return key.fields().stream()
                 .flatMap(field -> unusableValue(field, sample).or(() -> absence(field, sample)).stream())
                 .findFirst()
+                .or(() -> encryptionConflict(key, collection))
                 .or(() -> timeSeriesConflict(key, collection.options()));
+    }
+
+    private static Optional<String> encryptionConflict(ShardKey key, CollectionInfo collection) {
+        return collection.encryptedFields().stream()
+                .filter(path -> key.fields().stream().anyMatch(field -> (path + ".").startsWith(field + ".")))
+                .findFirst()
+                .map(path -> Formats.name(path) + " uses Queryable Encryption");
     }
 
     public static Optional<String> unusableValue(String field, Sample sample) {

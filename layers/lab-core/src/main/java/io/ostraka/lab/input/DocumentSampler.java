@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonBinarySubType;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -29,6 +30,7 @@ public final class DocumentSampler {
     private static final int MAX_VALUE_LENGTH = 200;
     private static final int MAX_UNUSABLE_PATHS = 10_000;
     private static final int MAX_SCALARS = 64;
+    private static final byte DETERMINISTIC_ENCRYPTION = 1;
 
     private final Reservoir<SampledDocument> reservoir;
     private final Map<String, String> unusable = new TreeMap<>();
@@ -135,9 +137,11 @@ public final class DocumentSampler {
             if (field.isDocument()) {
                 reduced.put(field.name(), reduce(field.document(), prefix + field.name() + "."));
             } else if (field.isArray() || field.type() == BsonType.REGULAR_EXPRESSION) {
-                if (unusable.size() < MAX_UNUSABLE_PATHS) {
-                    unusable.putIfAbsent(prefix + field.name(), field.isArray() ? "an array" : "a regular expression");
-                }
+                markUnusable(prefix + field.name(), field.isArray() ? "an array" : "a regular expression");
+                reduced.put(field.name(), new BsonArray());
+            } else if (field.type() == BsonType.BINARY
+                    && isRandomlyEncrypted(field.value().asBinary())) {
+                markUnusable(prefix + field.name(), "a randomly encrypted value");
                 reduced.put(field.name(), new BsonArray());
             } else if (field.valueSize() > MAX_VALUE_LENGTH) {
                 reduced.put(field.name(), shorten(field.value()));
@@ -146,6 +150,19 @@ public final class DocumentSampler {
             }
         }
         return reduced.build();
+    }
+
+    private void markUnusable(String path, String description) {
+        if (unusable.size() < MAX_UNUSABLE_PATHS) {
+            unusable.putIfAbsent(path, description);
+        }
+    }
+
+    /** Such a value differs each time that it is encrypted, so no query can target it and every save changes it. */
+    private static boolean isRandomlyEncrypted(BsonBinary value) {
+        return value.getType() == BsonBinarySubType.ENCRYPTED.getValue()
+                && value.getData().length > 0
+                && value.getData()[0] != DETERMINISTIC_ENCRYPTION;
     }
 
     private static BsonValue shorten(BsonValue value) {

@@ -64,6 +64,21 @@ public record CollectionInfo(
         return options.containsKey("timeseries");
     }
 
+    /** Returns the paths that Queryable Encryption protects. */
+    public List<String> encryptedFields() {
+        return options.get("encryptedFields") instanceof BsonDocument config && config.isArray("fields")
+                ? config.getArray("fields").stream()
+                        .filter(field ->
+                                field.isDocument() && field.asDocument().isString("path"))
+                        .map(field -> field.asDocument().getString("path").getValue())
+                        .toList()
+                : List.of();
+    }
+
+    public boolean isEncryptionMetadata() {
+        return namespace.collection().matches("enxcol_\\..+\\.(esc|ecc|ecoc)(\\.compact)?");
+    }
+
     public List<BsonDocument> uniqueIndexes() {
         return indexes.stream()
                 .filter(index -> isSet(index, "unique") || isSet(index, "prepareUnique"))
