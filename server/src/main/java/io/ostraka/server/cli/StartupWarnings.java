@@ -1,6 +1,7 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,8 +37,7 @@ final class StartupWarnings {
         warn(
                 22120,
                 "Access control is not enabled for the database. Read and write access to data and configuration is unrestricted");
-        boolean wide =
-                bindIps.stream().anyMatch(ip -> !ip.startsWith("127.") && !ip.equals("::1") && !ip.equals("localhost"));
+        boolean wide = !bindIps.stream().allMatch(HostAddresses::isLoopbackHost);
         if (wide) {
             warn(
                     22140,

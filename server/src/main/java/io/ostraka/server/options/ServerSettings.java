@@ -5,9 +5,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -277,6 +279,10 @@ public record ServerSettings(
         }
         if (all.isEmpty() || all.contains("")) {
             throw new OptionError("--bind_ip must name addresses, separated by commas.");
+        }
+        if (given.value("replSet").isPresent() || given.value("configdb").isPresent()) {
+            // Other machines know this process by its first address.
+            all.sort(Comparator.comparing(HostAddresses::isLoopbackHost));
         }
         return all.stream().distinct().toList();
     }

@@ -9,6 +9,7 @@ import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.server.ServerLimits;
+import io.ostraka.wire.transport.HostAddresses;
 import io.ostraka.wire.transport.Network;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,6 @@ public record ProcessSettings(
     public String address(int listening) {
         String host = bindIps.isEmpty() ? "memory" : bindIps.getFirst();
         boolean all = host.equals("0.0.0.0") || host.equals("::") || host.equals("*");
-        return (all ? HostName.local() : host) + ":" + listening;
+        return HostAddresses.of(all ? HostName.local() : host, listening);
     }
 }

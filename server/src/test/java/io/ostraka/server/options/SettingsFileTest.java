@@ -86,6 +86,13 @@ class SettingsFileTest {
     }
 
     @Test
+    void aMemberIsKnownByAnAddressThatOtherMachinesReach() throws IOException {
+        String text = "net.bindIp: localhost,::1,db1,db2";
+        assertThat(parse(text, UTF_8, "--replSet", "rs").bindIps()).containsExactly("db1", "db2", "127.0.0.1", "::1");
+        assertThat(parse(text, UTF_8).bindIps()).startsWith("127.0.0.1");
+    }
+
+    @Test
     void theCommandLineOverridesOnlyWhatItNames() throws IOException {
         ServerSettings settings = parse(
                 "net: {bindIpAll: true}\nsetParameter: {a: 1, b: 2}",

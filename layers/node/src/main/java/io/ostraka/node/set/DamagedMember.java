@@ -12,6 +12,7 @@ import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.storage.directory.Stamp;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class DamagedMember {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedMember.class);
 
-    /** This member's address, then all configured ones. It is readable when the store is not. */
+    /** This process's address, its configured one, then the other members'. It is readable when the store is not. */
     private static final String HOSTS = "ostraka.hosts";
 
     private static final String KEPT = "ostraka.damaged";
@@ -57,9 +59,13 @@ public final class DamagedMember {
     }
 
     /** Records the configured hosts, and deletes the damaged files of a member that has been resynced. */
-    void remember(KnownSet known, MemberState state) {
+    void remember(KnownSet known, String configured, MemberState state) {
         String hosts = address.get() + "\n"
-                + known.config().members().stream().map(SetConfig.Member::host).collect(Collectors.joining("\n"));
+                + Stream.concat(
+                                Stream.of(configured),
+                                known.config().members().stream().map(SetConfig.Member::host))
+                        .distinct()
+                        .collect(Collectors.joining("\n"));
         if (!hosts.equals(remembered)
                 && known.ids().size() > 1
                 && (state == MemberState.SECONDARY || state == MemberState.PRIMARY)) {
@@ -95,7 +101,7 @@ public final class DamagedMember {
                     .lines()
                     .toList();
             // At another address, this is a copy that an operator is working with.
-            return hosts.indexOf(address.get()) == 0
+            return isAtItsAddress(hosts)
                     && !MajorityLossRecovery.isUnderWay(directory)
                     && !Files.exists(directory.resolve(KEPT))
                     && hasPrimary(
@@ -110,12 +116,17 @@ public final class DamagedMember {
         }
     }
 
+    /** A recreated container has a new host name, but its configured address still leads to it. */
+    private boolean isAtItsAddress(List<String> hosts) {
+        return hosts.size() > 1
+                && (hosts.getFirst().equals(address.get()) || HostAddresses.areAliases(hosts.get(1), address.get()));
+    }
+
     private boolean hasPrimary(List<String> hosts, String setName, UUID self, MemberCalls calls, Clock clock) {
         Operation operation = Operation.ofProcess("startup", "admin", Deadline.in(clock, ELECTION_WAIT_MILLIS));
         while (true) {
             int reached = 0;
-            for (String host :
-                    hosts.stream().filter(each -> !each.equals(address.get())).toList()) {
+            for (String host : hosts.subList(2, hosts.size())) {
                 Optional<MemberProbe> other =
                         MemberProbe.of(calls, setName, host, operation).filter(found -> found.hasMember(self));
                 if (other.isPresent() && other.get().state() == MemberState.PRIMARY) {

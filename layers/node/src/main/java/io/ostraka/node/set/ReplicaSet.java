@@ -453,7 +453,7 @@ public final class ReplicaSet {
     public void runMaintenance() {
         calls.lookUp();
         known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> {
-            damaged.remember(known, state());
+            damaged.remember(known, configuredAddress(), state());
             superseded.poll(known);
         });
     }
@@ -499,8 +499,12 @@ public final class ReplicaSet {
         boolean same = known().map(known -> known.ids().get(member.id()))
                 .map(id -> id.toString().equals(about.getString("id").getValue()))
                 .orElse(true);
-        return same
-                ? ""
+        if (same) {
+            return "";
+        }
+        UUID found = UUID.fromString(about.getString("id").getValue());
+        return known().flatMap(known -> known.member(found)).isPresent()
+                ? "This address leads to another member. Change the host with rs.reconfig()."
                 : "The member's data directory was emptied or replaced. The primary resyncs it once it is empty.";
     }
 

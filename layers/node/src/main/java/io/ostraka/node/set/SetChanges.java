@@ -180,6 +180,7 @@ public final class SetChanges {
                     "Attempting to initiate a replica set with name %s, but command line reports %s; rejecting",
                     config.name(), set.parts().name());
         }
+        LoopbackCheck.checkInitial(config);
         if (given && config.setId().isPresent()) {
             throw INVALID_REPLICA_SET_CONFIG.because(
                     "Omit settings.replicaSetId from replSetInitiate; it is generated automatically");
@@ -262,6 +263,7 @@ public final class SetChanges {
     static SetConfig checked(SetConfig present, SetConfig wanted, boolean force) {
         SetConfig next = force ? wanted.with(Math.max(wanted.version(), present.version() + 1), wanted.term()) : wanted;
         check(present, next, force);
+        LoopbackCheck.checkChange(present, next);
         return present.electionTimeoutMillis() == 0 ? next.withoutShownElectionTimeout() : next;
     }
 

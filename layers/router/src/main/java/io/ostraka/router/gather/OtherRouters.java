@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.transport.HostAddresses;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.bson.BsonDocument;
@@ -68,11 +69,7 @@ public final class OtherRouters {
      * config servers are reached by such addresses too, all is on one machine.
      */
     private boolean mayStandForSeveral(BsonDocument router) {
-        return isOfOneMachine(address(router))
-                && !services.config().set().hosts().stream().allMatch(OtherRouters::isOfOneMachine);
-    }
-
-    private static boolean isOfOneMachine(String address) {
-        return address.startsWith("127.") || address.startsWith("localhost:") || address.startsWith("[::1]:");
+        return HostAddresses.isLoopback(address(router))
+                && !services.config().set().hosts().stream().allMatch(HostAddresses::isLoopback);
     }
 }

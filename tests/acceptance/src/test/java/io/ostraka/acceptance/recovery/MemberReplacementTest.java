@@ -14,6 +14,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -99,6 +100,20 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
+    void aDamagedMemberIsResyncedAfterItsHostNameChangedButACopyIsNot() throws IOException {
+        List<Node> nodes = start(3);
+        Node damaged = nodes.getLast();
+        Path hosts = damaged.directory().resolve("ostraka.hosts");
+        Awaiting.await(() -> Files.exists(hosts));
+        damaged.close();
+        CheckedFile.replace(hosts, CheckedFile.read(hosts).orElseThrow().replaceFirst("[^:]+", "former-name"));
+        Files.writeString(damaged.directory().resolve("db/CURRENT"), "damaged");
+        assertThatThrownBy(() -> members.start(damaged.directory())).hasMessageContaining("CURRENT");
+        awaitCopy(nodes.getFirst(), members.restart(damaged));
+    }
+
+    @Test
     void theNewestSurvivorContinuesAndTheLostMembersStayOut() {
         List<Node> nodes = start(5);
         nodes.get(4).close();
@@ -167,6 +182,20 @@ class MemberReplacementTest {
             new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
             assertThat(data(client).countDocuments()).isEqualTo(100);
         });
+    }
+
+    @Test
+    @Tag("long")
+    void addShardRejectsAnotherReplicaSetAtAMembersAddress() {
+        List<Node> config = members.replicaSet(Kind.CONFIG, root.resolve("config"), 1);
+        List<Node> shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), 2);
+        awaitCopy(shard.getFirst(), shard.getLast());
+        shard.getFirst().close();
+        Node other = members.start(
+                Kind.SHARD, root.resolve("other"), shard.getFirst().process().port(), "other");
+        other.admin().run("{replSetInitiate: 1}");
+        assertThatThrownBy(() -> throughRouter(config, shard.reversed(), _ -> {}))
+                .hasMessageContaining("reach another server");
     }
 
     @Test

@@ -121,8 +121,21 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                     "The shard name 'config' is reserved. To use the config servers as a shard, run "
                             + "transitionFromDedicatedConfigServer.");
         }
-        add(new Joining(id, set, hosts, primary(hello, hosts)), request.authority, operation);
+        String primary = primary(hello, hosts);
+        checkLeadsTo(set, primary, operation);
+        add(new Joining(id, set, hosts, primary), request.authority, operation);
         return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
+    }
+
+    /** A configured address such as localhost can lead to another replica set from here, which would then join instead. */
+    private void checkLeadsTo(String set, String host, Operation operation) {
+        BsonDocument hello = services.direct()
+                .call(host, "admin", new BsonDocument("hello", new BsonInt32(1)), operation.deadline());
+        if (!new BsonString(set).equals(hello.get("setName"))) {
+            throw OPERATION_FAILED.because(
+                    "Cannot add replica set '%s': the config servers reach another server at its member's address %s. Change that host with rs.reconfig().",
+                    set, host);
+        }
     }
 
     /** Whether who answers there is of a set: members that have moved are known by their old addresses for a moment. */

@@ -1,0 +1,66 @@
+package io.ostraka.wire.transport;
+
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds and compares addresses of the form {@code host:port}. */
+@NullMarked
+public final class HostAddresses {
+    private HostAddresses() {}
+
+    /** Puts an IPv6 host in brackets, as drivers require. */
+    public static String of(String host, int port) {
+        return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Whether an address is written as a loopback address. Resolves no name. */
+    public static boolean isLoopback(String address) {
+        return isLoopbackHost(host(address));
+    }
+
+    /** Whether a host without a port is written as a loopback address. Resolves no name. */
+    public static boolean isLoopbackHost(String host) {
+        return host.matches("(?i)localhost|127\\.[\\d.]+|::1|\\[::1]");
+    }
+
+    /** Whether an address resolves, and to none of this machine's interfaces. */
+    public static boolean isRemote(String address) {
+        List<InetAddress> resolved = resolve(address);
+        return !resolved.isEmpty() && resolved.stream().allMatch(HostAddresses::isRemote);
+    }
+
+    private static boolean isRemote(InetAddress ip) {
+        try {
+            return !ip.isLoopbackAddress() && !ip.isAnyLocalAddress() && NetworkInterface.getByInetAddress(ip) == null;
+        } catch (SocketException unknown) {
+            return false;
+        }
+    }
+
+    /** Whether two addresses have the same port and resolve to a common IP address. */
+    public static boolean areAliases(String first, String second) {
+        return port(first).equals(port(second)) && !Collections.disjoint(resolve(first), resolve(second));
+    }
+
+    private static List<InetAddress> resolve(String address) {
+        try {
+            return List.of(InetAddress.getAllByName(host(address)));
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+
+    private static String host(String address) {
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? address : address.substring(0, colon);
+    }
+
+    private static String port(String address) {
+        return address.substring(address.lastIndexOf(':') + 1);
+    }
+}
