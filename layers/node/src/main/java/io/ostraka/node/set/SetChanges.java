@@ -253,6 +253,7 @@ public final class SetChanges {
             if (set.group().leadership().isEmpty()) {
                 throw NOT_WRITABLE_PRIMARY.because("New config can only be accepted by the primary");
             }
+            awaitPendingChange(operation);
             readdress(operation);
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
             replace(present, checked(present, wanted, force), force, operation);
@@ -432,14 +433,24 @@ public final class SetChanges {
             return;
         }
         try {
-            if (replaced.isPresent() && known.equals(set.known())) {
-                store(replaced.get(), operation);
-            }
+            replaced.ifPresent(next -> storeIfUnchanged(known.get(), next, operation));
             readdress(operation);
         } finally {
             changing.unlock();
         }
         membership.follow(operation);
+    }
+
+    /** A change whose caller timed out may still commit. It holds the collection's lock until then. */
+    private void awaitPendingChange(Operation operation) {
+        set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, _ -> null);
+    }
+
+    private void storeIfUnchanged(KnownSet expected, KnownSet next, Operation operation) {
+        awaitPendingChange(operation);
+        if (set.known().equals(Optional.of(expected))) {
+            store(next, operation);
+        }
     }
 
     void store(KnownSet next, Operation operation) {
@@ -486,7 +497,7 @@ public final class SetChanges {
                 members.stream().map(SetConfig.Member::host).distinct().count() == members.size();
         if (distinct && !members.equals(config.members())) {
             SetConfig moved = config.withMembers(members).with(config.version() + 1, set.term());
-            store(new KnownSet(moved, known.get().ids()), operation);
+            storeIfUnchanged(known.get(), new KnownSet(moved, known.get().ids()), operation);
         }
     }
 

@@ -1,12 +1,16 @@
 package io.ostraka.acceptance.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.WriteConcern;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes the voters of a replica set while one member is stopped. */
+/** Reconfigures a replica set while one member is stopped or locked. */
 @Tag("long")
 @Timeout(180)
 class QuorumCheckTest {
@@ -46,5 +50,32 @@ class QuorumCheckTest {
         change.accept(config.getList("members", Document.class));
         primary.admin()
                 .run(new Document("replSetReconfig", config.append("version", config.getInteger("version") + 1)));
+    }
+
+    @Test
+    void aChangeDoesNotOverwriteOneThatIsStillReplicating(@TempDir Path root) {
+        try (LocalMembers local = new LocalMembers()) {
+            List<Node> nodes = local.replicaSet(Kind.ALONE, root, 2);
+            Node primary = nodes.getFirst();
+            Document config = primary.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+            config.append("version", config.getInteger("version") + 1);
+            Document member = config.getList("members", Document.class).getFirst();
+            nodes.getLast().admin().run("{fsync: 1, lock: true}");
+            member.put("tags", new Document("change", "first"));
+            assertThatThrownBy(() ->
+                            primary.admin().run(new Document("replSetReconfig", config).append("maxTimeMS", 2000)))
+                    .isInstanceOf(MongoExecutionTimeoutException.class);
+
+            member.put("tags", new Document("change", "second"));
+            CompletableFuture<Document> second = CompletableFuture.supplyAsync(
+                    () -> primary.admin().run(new Document("replSetReconfig", config)), Thread::startVirtualThread);
+            Awaiting.await(() -> !primary.admin()
+                    .run("{currentOp: 1, 'command.replSetReconfig': {$exists: true}, secs_running: {$gte: 1}}")
+                    .getList("inprog", Document.class)
+                    .isEmpty());
+            nodes.getLast().admin().run("{fsyncUnlock: 1}");
+            assertThatThrownBy(second::join).hasMessageContaining("NewReplicaSetConfigurationIncompatible");
+            assertThat(primary.admin().run("{replSetGetConfig: 1}").toJson()).contains("\"first\"");
+        }
     }
 }
