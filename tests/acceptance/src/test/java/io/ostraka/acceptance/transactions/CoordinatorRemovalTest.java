@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
+import com.mongodb.TransactionOptions;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
@@ -13,6 +14,7 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.command.transaction.CommitRequests;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +36,9 @@ class CoordinatorRemovalTest {
             }
             setDelivery(cluster, false);
             try (ClientSession session = client.startSession()) {
-                session.startTransaction();
+                session.startTransaction(TransactionOptions.builder()
+                        .maxCommitTime(5L, TimeUnit.SECONDS)
+                        .build());
                 shards.forEach(
                         shard -> client.getDatabase(shard).getCollection("c").insertOne(session, new Document()));
                 assertThatThrownBy(session::commitTransaction).isInstanceOf(MongoException.class);
