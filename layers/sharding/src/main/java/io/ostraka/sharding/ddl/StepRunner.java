@@ -49,11 +49,7 @@ final class StepRunner {
                 write.run();
                 return;
             } catch (CommandException e) {
-                if (e.code() == ErrorCode.TEMPORARILY_UNAVAILABLE) {
-                    backoff.pause();
-                } else {
-                    backoff.orStop(e);
-                }
+                backoff.orStop(e);
             }
         }
     }
@@ -144,7 +140,9 @@ final class StepRunner {
 
         /** Waits after a transient error, and throws any other. */
         void orStop(CommandException error) {
-            if (error.code().kind() == ErrorCode.Kind.USER && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
+            if (error.code().kind() == ErrorCode.Kind.USER
+                    && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED
+                    && error.code() != ErrorCode.TEMPORARILY_UNAVAILABLE) {
                 throw error;
             }
             pause();

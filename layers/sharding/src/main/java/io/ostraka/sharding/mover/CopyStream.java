@@ -116,7 +116,7 @@ public abstract class CopyStream {
                 if (pause.isClosed()) {
                     return;
                 }
-                if (e.code().kind() == ErrorCode.Kind.USER) {
+                if (!isRetryable(e)) {
                     failed(e);
                     return;
                 }
@@ -125,6 +125,15 @@ public abstract class CopyStream {
                 var _ = pause.await(RETRY_DELAY);
             }
         }
+    }
+
+    /** A lack of memory may be permanent, so it fails the copy on the last attempt. */
+    private boolean isRetryable(CommandException error) {
+        return switch (error.code()) {
+            case TEMPORARILY_UNAVAILABLE -> true;
+            case EXCEEDED_MEMORY_LIMIT -> failures + 1 < maxFailures;
+            default -> error.code().kind() != ErrorCode.Kind.USER;
+        };
     }
 
     /** Merging is idempotent, so this position is not stored. */

@@ -177,6 +177,7 @@ public final class GlobalIndexService implements AutoCloseable {
                         !(converted && index.has(StoredGlobalIndex.ANNOUNCED))
                                 && error.code().kind() == ErrorCode.Kind.USER
                                 && error.code() != ErrorCode.LOCK_TIMEOUT
+                                && error.code() != ErrorCode.TEMPORARILY_UNAVAILABLE
                                 && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED;
                     case BUILDING ->
                         error.code() == ErrorCode.DUPLICATE_KEY
