@@ -27,6 +27,8 @@ withBrowser(async (browser) => {
   const screenshot = (suffix) =>
     page.screenshot({ path: `target/screenshots/${name}-${suffix}.png`, fullPage: true, caret: "initial" });
   page.setDefaultTimeout(60000);
+  // Browsers have no navigator.clipboard on a remote HTTP address.
+  await page.addInitScript("delete Navigator.prototype.clipboard");
   await page.goto(url);
   try {
     for (const step of steps) {

@@ -46,7 +46,7 @@ function chunkCard(map) {
         .map((part) =>
           block(
             part,
-            { background: shardColor(shard), height: percent(Math.max(0.1, part.owners[shard] / part.chunks)) },
+            { background: shardColor(shard), height: `${100 * Math.max(0.1, part.owners[shard] / part.chunks)}%` },
             `${count(part.owners[shard], "chunk")} on ${shard}`,
           ),
         ),
@@ -62,7 +62,7 @@ function chunkCard(map) {
         lane(
           ["Size ", muted(`up to ${bytes(largest)}`)],
           map.ranges.map((part) =>
-            block(part, { background: "var(--muted)", height: percent(part.bytes / largest) }, bytes(part.bytes)),
+            block(part, { background: "var(--muted)", height: `${(100 * part.bytes) / largest}%` }, bytes(part.bytes)),
           ),
         ),
       map.zones.length > 0 &&

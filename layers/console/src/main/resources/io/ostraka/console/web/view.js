@@ -30,9 +30,13 @@ export const number = (value) =>
     value < 0.1 ? { maximumSignificantDigits: 1 } : { maximumFractionDigits: value < 10 ? 1 : 0 },
   );
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
-export const percent = (share) => (typeof share === "number" ? `${number(share * 100)}%` : "–");
 export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");
 export const range = ({ from, to }) => `${from} → ${to}`;
+
+export function percent(share) {
+  if (typeof share !== "number") return "–";
+  return share >= 0.995 && share < 1 - 1e-9 ? ">99%" : `${number(share * 100)}%`;
+}
 
 export function bytes(value) {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
@@ -94,10 +98,16 @@ export function command(text) {
   const copy = button("Copy", async () => {
     try {
       await navigator.clipboard.writeText(text);
-      copy.textContent = "Copied";
     } catch {
+      // Browsers offer navigator.clipboard only over HTTPS and on localhost.
       getSelection().selectAllChildren(code);
+      if (!document.execCommand("copy")) {
+        copy.textContent = "Press Ctrl+C";
+        return;
+      }
+      getSelection().removeAllRanges();
     }
+    copy.textContent = "Copied";
   });
   return element("div.command", code, copy);
 }

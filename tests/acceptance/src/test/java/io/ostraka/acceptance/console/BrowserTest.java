@@ -69,6 +69,7 @@ class BrowserTest {
             collection.insertMany(documents(200, i -> i));
             console.addZoneAndJumbo(collection, "<i>EU</i>", "<u>key</u>");
             visit("jumbo", url, "click:d.<b>a&b#%</b>", "Chunk map", "<i>EU</i>", "1 jumbo chunk", "<u>key</u>");
+            visit("copy", url, "click:Pause", "click:Copy", "Copied", "click:Resume");
             console.admin.run("{removeShard: 'shard1'}");
             console.cluster.faults().stop("shard1");
             visit("down", url, "shard1 has no primary", "4 of 5 processes up", "Data movement");
