@@ -12,9 +12,11 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.ShardedUniqueness;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -62,12 +64,17 @@ public final class KeyRules {
 
     public static Optional<String> unusableValue(String field, Sample sample) {
         FieldPath path = FieldPath.of(field);
-        return IntStream.rangeClosed(1, path.length())
+        Stream<String> enclosing = IntStream.rangeClosed(1, path.length())
                 .mapToObj(length -> path.prefix(length).text())
-                .filter(sample.unusablePaths()::containsKey)
+                .filter(sample.unusablePaths()::containsKey);
+        Stream<String> enclosed = sample.unusablePaths().entrySet().stream()
+                .filter(entry -> entry.getValue().equals(Sample.RANDOMLY_ENCRYPTED))
+                .map(Map.Entry::getKey)
+                .filter(inner -> inner.startsWith(field + "."));
+        return Stream.concat(enclosing, enclosed)
                 .findFirst()
-                .map(prefix -> Formats.name(prefix) + " holds "
-                        + sample.unusablePaths().get(prefix) + " in at least one document");
+                .map(found -> Formats.name(found) + " holds "
+                        + sample.unusablePaths().get(found) + " in at least one document");
     }
 
     public static Optional<String> absence(String field, Sample sample) {

@@ -141,7 +141,7 @@ public final class DocumentSampler {
                 reduced.put(field.name(), new BsonArray());
             } else if (field.type() == BsonType.BINARY
                     && isRandomlyEncrypted(field.value().asBinary())) {
-                markUnusable(prefix + field.name(), "a randomly encrypted value");
+                markUnusable(prefix + field.name(), Sample.RANDOMLY_ENCRYPTED);
                 reduced.put(field.name(), new BsonArray());
             } else if (field.valueSize() > MAX_VALUE_LENGTH) {
                 reduced.put(field.name(), shorten(field.value()));

@@ -59,6 +59,8 @@ public final class LogReader {
             "aggregate",
             "count",
             "distinct",
+            "mapReduce",
+            "mapreduce",
             "findAndModify",
             "findandmodify",
             "update",
@@ -119,9 +121,7 @@ public final class LogReader {
             addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
         } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {
             addOperation(record, typeOf(record, "op"), false);
-        } else if (!commandName(record).isEmpty()
-                || record.isString("renameCollection")
-                || record.isString("mapReduce")) {
+        } else if (!commandName(record).isEmpty() || record.isString("renameCollection")) {
             addCommand(commandName(record), "", record, false);
         } else if (Collections.disjoint(record.keySet(), OTHER_COMMAND_FIELDS)) {
             throw new IllegalArgumentException(

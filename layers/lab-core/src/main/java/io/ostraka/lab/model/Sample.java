@@ -20,6 +20,8 @@ public record Sample(
         boolean naturalOrder,
         List<SampledDocument> recentInserts) {
 
+    public static final String RANDOMLY_ENCRYPTED = "a randomly encrypted value";
+
     public Sample withRecentInserts(List<SampledDocument> inserts) {
         return new Sample(documents, total, unusablePaths, naturalOrder, inserts);
     }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -45,7 +46,9 @@ public record Zoning(String field, List<Zone> zones, Set<String> collections, bo
             Pattern.compile("(?i)(home|data)?_?(region|country|zone|continent|datacenter|residency)(_?code)?");
 
     /** Looks for a field that names a location and has no more values than there are shards. */
-    static Optional<Zoning> propose(List<Dataset> collections, int shards) {
+    static Optional<Zoning> propose(List<Dataset> all, int shards) {
+        List<Dataset> collections =
+                all.stream().filter(data -> !data.collection().hasZones()).toList();
         return collections.stream()
                 .flatMap(data -> data.sample().documents().getLast().fields().toBson().keySet().stream())
                 .filter(LOCATION_NAME.asMatchPredicate())
@@ -120,6 +123,16 @@ public record Zoning(String field, List<Zone> zones, Set<String> collections, bo
                                 collections.stream()
                                         .mapToLong(Dataset::totalQueries)
                                         .sum())));
+    }
+
+    /** Orders the zones' shards so that a smaller cluster, which takes the first ones, is also divided by data. */
+    public List<String> zoneOfEachShard() {
+        return zones.stream()
+                .flatMap(zone -> IntStream.range(0, zone.shards)
+                        .mapToObj(earlier -> Map.entry(zone.name, earlier / zone.dataShare)))
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     public double largestShardShare() {

@@ -2,6 +2,7 @@ package io.ostraka.lab.report;
 
 import static io.ostraka.lab.model.Formats.percent;
 
+import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
@@ -114,10 +115,17 @@ public final class PlanReport extends Report {
                                 .filter(cost -> !cost.name().equals("scatter-gather"))
                                 .map(cost -> cost.explanation() + "."),
                         collection.zoned()
-                                ? Stream.<String>empty()
+                                ? indexesOutsideZones(collection.analysis())
                                 : Advice.dominantValues(collection.analysis(), candidate).stream())
                 .flatMap(Function.identity())
                 .toList();
+    }
+
+    private static Stream<String> indexesOutsideZones(Analysis analysis) {
+        return analysis.data().collection().globalIndexes().stream()
+                .filter(_ -> analysis.scenario().target() == Product.OSTRAKA)
+                .map(index -> "the global index " + Formats.shell(index.getDocument("key"))
+                        + " stores indexed values and shard keys outside their zone; drop it if they must stay there.");
     }
 
     private List<String> locality() {
@@ -160,17 +168,36 @@ public final class PlanReport extends Report {
     }
 
     private String zones(Zoning zoning) {
+        List<String> divided = new ArrayList<>();
+        List<String> exceptions = new ArrayList<>();
+        for (String collection : zoning.collections()) {
+            if (zoning.applied() && plan.unchanged().containsKey(collection)) {
+                exceptions.add("The script does not divide " + Formats.name(collection)
+                        + ", which already has zones; check them, or remove their ranges and plan again.");
+            } else {
+                divided.add(Formats.name(collection));
+            }
+        }
+        return Stream.concat(
+                        divided.isEmpty() ? Stream.empty() : Stream.of(division(zoning, divided)), exceptions.stream())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String division(Zoning zoning, List<String> collections) {
         String field = Formats.name(zoning.field());
         return (zoning.applied()
                         ? "The script divides "
                         : "If data must stay in its location, --zone-by " + field + " divides ")
-                + zoning.collections().stream().map(Formats::name).collect(Collectors.joining(", "))
+                + String.join(", ", collections)
                 + " into the zones "
                 + zoning.zones().stream()
                         .map(zone -> Formats.name(zone.name()) + " (" + zone.shards() + " of the shards)")
                         .collect(Collectors.joining(", "))
                 + ". The fullest shard then holds " + percent(zoning.largestShardShare()) + " of that data, and "
-                + percent(zoning.untargetedShare()) + " of its queries lack " + field + " and are broadcast.";
+                + percent(zoning.untargetedShare()) + " of its queries lack " + field + " and are broadcast."
+                + (zoning.applied()
+                        ? " The zones do not cover other collections, or values that are not in the sample."
+                        : "");
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.ostraka.lab.model.Product;
 import io.ostraka.lab.plan.DatabasePlan;
 import io.ostraka.lab.plan.Zoning;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,20 +21,53 @@ final class PlanScript {
         if (plan.sharded().isEmpty()) {
             return List.of("// No collection needs to be sharded.");
         }
-        List<String> lines = new ArrayList<>(List.of(
-                "// Copying spreads existing data at once, but needs disk space. With false, the balancer moves it.",
-                "const copyExistingData = true;"));
-        plan.zoning()
-                .filter(Zoning::applied)
-                .ifPresent(zoning -> lines.addAll(List.of(
-                        "// One zone for each shard, in the order of listShards. Reorder them to match the shards' locations.",
-                        ShellCommands.assignShards(zoning.zones().stream()
-                                .flatMap(zone -> Collections.nCopies(zone.shards(), zone.name()).stream())
-                                .toList()))));
+        List<String> lines = new ArrayList<>(
+                List.of(
+                        "// Copying spreads existing data at once, but needs disk space. With false, the balancer moves it.",
+                        "const copyExistingData = true;",
+                        "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
+        if (plan.sharded().stream().anyMatch(DatabasePlan.ShardedCollection::zoned)) {
+            lines.addAll(assignShards(plan.zoning().orElseThrow()));
+        }
         plan.sharded().forEach(collection -> {
             lines.add("");
             lines.addAll(steps(plan, collection));
         });
+        return lines;
+    }
+
+    /** Puts no shard in two zones, and assigns none if the operator has placed any of the zones. */
+    private static List<String> assignShards(Zoning zoning) {
+        return List.of(
+                "{",
+                "  // One zone for each shard, in the order of listShards. Reorder them to match the shards' locations.",
+                "  const zones = " + ShellCommands.quoteAll(zoning.zoneOfEachShard()) + ";",
+                "  const shards = " + ShellCommands.ACTIVE_SHARDS + ";",
+                "  const existing = zones.filter(zone => shards.some(shard => (shard.tags || []).includes(zone)));",
+                "  const added = existing.length > 0 ? [] : zones.slice(0, shards.length);",
+                "  const missing = zones.find(zone => !existing.includes(zone) && !added.includes(zone));",
+                "  if (missing) throw new Error(`Zone ${missing} has no shard. Assign each zone with sh.addShardToZone(), and run the script again.`);",
+                "  for (const [i, zone] of added.entries()) sh.addShardToZone(shards[i]._id, zone);",
+                "}");
+    }
+
+    /** Returns the steps that a second run must skip, because they would fail or copy the data again. */
+    private static List<String> changeKey(
+            DatabasePlan plan, DatabasePlan.ShardedCollection collection, ShellCommands commands) {
+        CollectionInfo info = collection.analysis().data().collection();
+        List<String> lines = new ArrayList<>();
+        if (plan.scenario().target() == Product.OSTRAKA && !info.isTimeSeries()) {
+            info.currentKey().map(commands::leaveGroup).ifPresent(lines::add);
+        }
+        lines.addAll(commands.setKey());
+        if (collection.colocateWith().isEmpty() && !collection.zoned()) {
+            commands.redistribute()
+                    .ifPresent(command -> lines.addAll(List.of(
+                            "if (copyExistingData && " + commands.handle() + ".estimatedDocumentCount() >= "
+                                    + MIN_REDISTRIBUTED_DOCUMENTS + ") {",
+                            "  " + command,
+                            "}")));
+        }
         return lines;
     }
 
@@ -46,25 +78,28 @@ final class PlanScript {
         CollectionInfo info = collection.analysis().data().collection();
         List<String> lines = new ArrayList<>(
                 List.of("// " + Formats.name(collection.namespace().collection())));
-        info.currentKey()
-                .filter(current ->
-                        plan.scenario().target() == Product.OSTRAKA && !current.equals(key) && !info.isTimeSeries())
-                .ifPresent(current -> lines.add(commands.leaveGroup(current)));
-        lines.addAll(commands.setKey());
+        if (info.isShardedBy(key)) {
+            lines.addAll(commands.setKey());
+            if (collection.zoned()
+                    && plan.scenario().target() == Product.OSTRAKA
+                    && !info.colocated().isEmpty()) {
+                // Only the leader of a group can have zone ranges.
+                lines.add(commands.leaveGroup(key));
+            }
+        } else {
+            lines.add("if (!hasShardKey(" + commands.storedNamespace() + ", " + commands.storedKey() + ")) {");
+            changeKey(plan, collection, commands).forEach(line -> lines.add("  " + line));
+            lines.add("}");
+        }
         if (collection.colocateWith().isPresent()) {
             lines.add(commands.colocateWith(collection.colocateWith().get()));
         } else if (collection.zoned()) {
-            plan.zoning()
-                    .orElseThrow()
-                    .zones()
-                    .forEach(zone -> lines.add(commands.zoneRange(zone.min(key), zone.max(key), zone.name())));
+            Zoning zoning = plan.zoning().orElseThrow();
+            zoning.zones().forEach(zone -> lines.add(commands.zoneRange(zone.min(key), zone.max(key), zone.name())));
+            lines.addAll(commands.warnOfOtherValues(
+                    zoning.field(),
+                    zoning.zones().stream().map(Zoning.Zone::name).toList()));
         } else if (info.colocated().isEmpty()) {
-            commands.redistribute()
-                    .ifPresent(command -> lines.addAll(List.of(
-                            "if (copyExistingData && " + commands.handle() + ".estimatedDocumentCount() >= "
-                                    + MIN_REDISTRIBUTED_DOCUMENTS + ") {",
-                            "  " + command,
-                            "}")));
             lines.addAll(commands.spreadDominantValues());
         }
         collection.choice().lookupIndexes().forEach(index -> lines.add(commands.globalIndex(index.key())));

@@ -32,6 +32,8 @@ import org.jspecify.annotations.NullMarked;
 /** Writes the mongosh statements that give a collection a shard key. */
 @NullMarked
 final class ShellCommands {
+    static final String ACTIVE_SHARDS = "db.adminCommand({listShards: 1}).shards.filter(shard => !shard.draining)";
+
     private final CollectionInfo collection;
     private final Candidate candidate;
     private final List<BsonDocument> conflicts;
@@ -68,6 +70,9 @@ final class ShellCommands {
             obstacles.add(
                     "The collection has zones. Choose their ranges under this key first; reshardCollection takes them as zones: [...].");
         }
+        if (collection.hasZones() && !conflicts.isEmpty()) {
+            obstacles.add("A global index stores indexed values and shard keys outside their zone.");
+        }
         if (!obstacles.isEmpty()) {
             return Stream.concat(obstacles.stream(), lines.stream())
                     .map(line -> "// " + line)
@@ -76,10 +81,15 @@ final class ShellCommands {
         if (collection.hasZones() || !collection.colocated().isEmpty()) {
             return lines;
         }
+        List<String> zones = spreadDominantValues();
+        // On a second run the zones exist, and resharding would have to restate them.
+        String guard =
+                zones.isEmpty() ? "" : "if (!db.getSiblingDB(\"config\").tags.findOne({ns: " + namespace + "})) ";
         redistribute()
                 .ifPresent(command -> lines.addAll(List.of(
-                        "// Optional, for existing data: copy it into one range per shard, as simulated.", command)));
-        lines.addAll(spreadDominantValues());
+                        "// Optional, for existing data: copy it into one range per shard, as simulated.",
+                        guard + command)));
+        lines.addAll(zones);
         return lines;
     }
 
@@ -99,9 +109,8 @@ final class ShellCommands {
             conflicts.forEach(index -> lines.add(makeGlobal(index)));
             lines.add(
                     collection.isRefinedBy(candidate.key())
-                            ? "db.adminCommand({refineCollectionShardKey: " + namespace + ", key: "
-                                    + Formats.shellArgument(
-                                            stored(candidate.key().pattern())) + "});"
+                            ? "db.adminCommand({refineCollectionShardKey: " + namespace + ", key: " + storedKey()
+                                    + "});"
                             : reshard(""));
         }
         return lines;
@@ -166,27 +175,54 @@ final class ShellCommands {
         return lines;
     }
 
-    /** Gives each zone of a list the next shard, unless the operator has already placed any of these zones. */
-    static String assignShards(List<String> zones) {
-        return "{ const zones = " + zones.stream().map(Formats::quote).toList()
-                + ", {shards} = db.adminCommand({listShards: 1});"
-                + " if (!shards.some(shard => zones.some(zone => (shard.tags || []).includes(zone))))"
-                + " for (const [i, zone] of zones.entries()) sh.addShardToZone(shards[i % shards.length]._id, zone); }";
+    /** Gives each zone that has no shard the next one. These zones only spread load, so they may share a shard. */
+    private static String assignShards(List<String> zones) {
+        return "{ const zones = " + quoteAll(zones) + ", shards = " + ACTIVE_SHARDS + ";"
+                + " for (const [i, zone] of zones.entries())"
+                + " if (!shards.some(shard => (shard.tags || []).includes(zone)))"
+                + " sh.addShardToZone(shards[i % shards.length]._id, zone); }";
     }
 
-    String zoneRange(BsonDocument min, BsonDocument max, String zone) {
-        String target = usesBuckets
+    static String quoteAll(List<String> texts) {
+        return texts.stream().map(Formats::quote).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    /** Returns the quoted name of the collection in the target's sharding catalog. */
+    String storedNamespace() {
+        return usesBuckets
                 ? Formats.quote(collection.namespace().database() + ".system.buckets."
                         + collection.namespace().collection())
                 : namespace;
+    }
+
+    String storedKey() {
+        return Formats.shellArgument(stored(candidate.key().pattern()));
+    }
+
+    /** Looks for values of a zone field that the sample missed. */
+    List<String> warnOfOtherValues(String field, List<String> values) {
+        // Zones compare strings exactly, but a query of a time series cannot override its collation.
+        String options =
+                collation.isEmpty() || collection.isTimeSeries() ? "" : ", {}, {" + collation.substring(2) + "}";
+        return List.of(
+                "if (" + handle() + ".findOne({" + Formats.name(field) + ": {$nin: " + quoteAll(values) + "}}" + options
+                        + ")) {",
+                "  print("
+                        + Formats.quote("Warning: some documents of " + collection.namespace()
+                                + " are in no zone, because their " + field + " is missing or has another value.")
+                        + ");",
+                "}");
+    }
+
+    String zoneRange(BsonDocument min, BsonDocument max, String zone) {
         BsonDocument end = max;
         if (usesBuckets && max.containsKey(timeField())) {
             // MongoDB accepts only MinKey for the time, so the range ends at the start of the next string.
             String field = min.getFirstKey();
             end = min.clone().append(field, new BsonString(min.getString(field).getValue() + '\0'));
         }
-        return "sh.updateZoneKeyRange(" + target + ", " + literal(stored(min)) + ", " + literal(stored(end)) + ", "
-                + Formats.quote(zone) + ");";
+        return "sh.updateZoneKeyRange(" + storedNamespace() + ", " + literal(stored(min)) + ", " + literal(stored(end))
+                + ", " + Formats.quote(zone) + ");";
     }
 
     private String timeField() {

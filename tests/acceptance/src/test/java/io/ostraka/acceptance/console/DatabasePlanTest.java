@@ -11,8 +11,10 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,22 +38,13 @@ class DatabasePlanTest {
                             "{addShardToZone: 'shard" + (zone.equals("US") ? 0 : 1) + "', zone: '" + zone + "'}"));
             // The second plan starts from the sharded collections of the first.
             for (int round = 0; round < 2; round++) {
-                StringWriter out = new StringWriter();
-                StringWriter err = new StringWriter();
-                int code = LabCommand.run(
-                        List.of(
-                                "--database=shop",
-                                "--uri=" + console.cluster.connectionString(),
-                                "--queries=" + log,
-                                "--shards=8",
-                                "--json",
-                                option),
-                        new PrintWriter(out),
-                        new PrintWriter(err),
-                        false);
-                assertThat(code).as(err.toString()).isZero();
-                Document plan = Document.parse(out.toString());
-                mongosh(console, String.join("\n", plan.getList("script", String.class)));
+                Document plan = plan(console, log, option);
+                mongosh(console, script(plan));
+                Object uuid = console.admin.row("shop.lines").get("uuid");
+                mongosh(console, script(plan));
+                assertThat(console.admin.row("shop.lines"))
+                        .as("a second run copies nothing")
+                        .containsEntry("uuid", uuid);
                 assertThat(ConsoleCluster.list(plan, "collections"))
                         .filteredOn(collection -> collection.getBoolean("shard"))
                         .hasSizeGreaterThan(1)
@@ -64,6 +57,70 @@ class DatabasePlanTest {
                             .getFirst())
                     .containsEntry("tags", List.of("US"));
         }
+    }
+
+    @Test
+    void zonesStayApartOnFewerShardsThanPlanned() throws IOException {
+        Clients.assumePresent();
+        try (ConsoleCluster console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(3))) {
+            console.admin.run("{shardCollection: 'shop.leader', key: {region: 1, n: 1}}");
+            console.admin.run("{shardCollection: 'shop.member', key: {region: 1, n: 1}, colocateWith: 'shop.leader'}");
+            console.admin.run("{shardCollection: 'shop.other', key: {n: 1}}");
+            var shop = console.client.getDatabase("shop");
+            StringBuilder queries = new StringBuilder();
+            for (String name : List.of("member", "other")) {
+                List<Document> documents = new Random(1)
+                        .ints(1_500, 0, 1_000_000)
+                        .mapToObj(n -> new Document("region", n % 3 == 0 ? "EU" : "US").append("n", n))
+                        .toList();
+                documents.forEach(filter -> queries.append(new Document("find", name)
+                                .append("filter", filter)
+                                .toJson())
+                        .append('\n'));
+                shop.getCollection(name).insertMany(documents);
+            }
+            Path log = Files.writeString(directory.resolve("shop.log"), queries);
+            String script = script(plan(console, log, "--zone-by=region"));
+
+            console.admin.run("{addShardToZone: 'shard2', zone: 'EU'}");
+            assertThat(Clients.mongoshFile(console.cluster.connectionString(), script)
+                            .output())
+                    .contains("Zone US has no shard");
+            assertThat(console.admin.row("shop.other")).containsEntry("key", new Document("n", 1));
+            console.admin.run("{removeShardFromZone: 'shard2', zone: 'EU'}");
+
+            assertThat(mongosh(console, script)).doesNotContain("in no zone");
+            assertThat(ConsoleCluster.list(console.admin.run("{listShards: 1}"), "shards"))
+                    .extracting(shard -> shard.get("tags"))
+                    .containsExactly(List.of("EU"), List.of("US"), List.of("US"));
+            assertThat(plan(console, log, "--zone-by=region").getString("zoneAdvice"))
+                    .startsWith("The script does not divide member");
+
+            shop.getCollection("other").insertOne(new Document("region", "CH"));
+            assertThat(mongosh(console, script)).contains("shop.other are in no zone");
+        }
+    }
+
+    private static Document plan(ConsoleCluster console, Path log, String option) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int code = LabCommand.run(
+                List.of(
+                        "--database=shop",
+                        "--uri=" + console.cluster.connectionString(),
+                        "--queries=" + log,
+                        "--shards=8",
+                        "--json",
+                        option),
+                new PrintWriter(out),
+                new PrintWriter(err),
+                false);
+        assertThat(code).as(err.toString()).isZero();
+        return Document.parse(out.toString());
+    }
+
+    private static String script(Document plan) {
+        return String.join("\n", plan.getList("script", String.class));
     }
 
     private static String mongosh(ConsoleCluster console, String script) {

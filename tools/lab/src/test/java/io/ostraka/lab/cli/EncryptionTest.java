@@ -17,6 +17,7 @@ class EncryptionTest {
     @CsvSource({
         "c, deterministic, candidates, deterministic",
         "c, random, rejected, randomly encrypted",
+        "c, card, rejected, randomly encrypted",
         "c, queryable, rejected, randomly encrypted",
         "c, person, rejected, uses Queryable Encryption",
         "c, person.id, candidates, person.id",
@@ -30,7 +31,7 @@ class EncryptionTest {
                 directory.resolve("c.json"),
                 IntStream.range(10, 50)
                         .mapToObj(i -> """
-                        {_id: #, person: {id: #}, deterministic: BinData(6, "AQ#"), random: BinData(6, "Ag#"), queryable: BinData(6, "Dg#")}
+                        {_id: #, person: {id: #}, card: {number: BinData(6, "Ag#")}, deterministic: BinData(6, "AQ#"), random: BinData(6, "Ag#"), queryable: BinData(6, "Dg#")}
                         """.replace("#", String.valueOf(i)))
                         .toList());
         Files.writeString(

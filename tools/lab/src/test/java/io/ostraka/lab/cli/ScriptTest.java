@@ -194,6 +194,17 @@ class ScriptTest {
     }
 
     @Test
+    void warnsOfDataThatZonesDoNotCover() throws IOException {
+        assertThat(plan(
+                                "{indexes: [{name: 't', key: {t: 1}, global: true}]}",
+                                "{insert: 'c'}",
+                                "ostraka",
+                                "--zone-by=m.region")
+                        .out())
+                .contains("the global index {t: 1} stores", "values that are not in the sample");
+    }
+
+    @Test
     void readsABatchThatWasLoggedAsACount() throws IOException {
         assertThat(script(
                         "{}",

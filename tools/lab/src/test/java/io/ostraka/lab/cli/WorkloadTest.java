@@ -74,6 +74,13 @@ class WorkloadTest {
     }
 
     @Test
+    void countsTheReadOfAMapReduce() throws IOException {
+        assertThat(analyze("v: 2", "{mapReduce: 'c', query: {owner: 5}, out: {inline: 1}}")
+                        .out())
+                .contains("It sends 100% of the queries");
+    }
+
+    @Test
     void warnsThatSamplesOmitViews() throws IOException {
         Files.writeString(directory.resolve("v.metadata.json"), "{options: {viewOn: 'c'}}");
         assertThat(analyze("v: 2", "{cmdName: 'find', ns: 'shop.c', cmd: {filter: {}}}")
