@@ -90,6 +90,22 @@ public final class Operation {
                     comment);
         }
 
+        /** Returns a copy with another read preference. Empty selects the primary. */
+        public Options withReadPreference(Optional<RawDocument> other) {
+            return new Options(
+                    database,
+                    lsid,
+                    txnNumber,
+                    transaction,
+                    stmtIds,
+                    readConcern,
+                    writeConcern,
+                    other,
+                    shardVersion,
+                    databaseVersion,
+                    comment);
+        }
+
         /** Returns options for a nested read, which inherits only the read preference and comment. */
         public Options ofRead(String readFrom) {
             return new Options(
@@ -279,6 +295,11 @@ public final class Operation {
     public Operation part(String name, RawDocument body, Options ofPart) {
         return new Operation(
                 id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined, slice, queryTime);
+    }
+
+    /** Returns a copy without a read preference, for nested reads that must not be stale. */
+    public Operation onPrimary() {
+        return part(command, request, options.withReadPreference(Optional.empty()));
     }
 
     /** Returns a copy without a deadline, for commands whose {@code maxTimeMS} is an await time. */

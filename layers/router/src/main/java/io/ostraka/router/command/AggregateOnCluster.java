@@ -35,6 +35,7 @@ import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ReadForWrite;
+import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
@@ -119,7 +120,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 : ShownView.reading(
                         () -> documents(reading, pipeline, Sent.own(reading, variables, read), read),
                         view -> documents(reading, view, read))) {
-            output.write(writer, request.database(), request.bypassValidation(), documents, operation);
+            output.write(writer, request.database(), request.bypassValidation(), documents, operation.onPrimary());
         }
     }
 
@@ -352,6 +353,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             RawCursor rules = FieldPath.of("options.collation").find(row);
             found.add(rules == null ? Collation.SIMPLE : Collation.of(Optional.of(rules.document())));
         });
+        if (found.isEmpty() && !ReadTimes.readsPrimary(operation)) {
+            // The documents can come from another secondary, which already has the collection.
+            return collation(routing, sent, pipeline, operation.onPrimary());
+        }
         return found.isEmpty() ? Collation.SIMPLE : found.getFirst();
     }
 

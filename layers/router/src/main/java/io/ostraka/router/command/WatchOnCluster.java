@@ -86,7 +86,8 @@ final class WatchOnCluster {
             filter.openDocument(field.name()).value("$eq", field).close();
         }
         RawDocument found;
-        try (DocumentStream documents = lookup.find(namespace, filter.build(), operation)) {
+        // A secondary may not have applied the event yet.
+        try (DocumentStream documents = lookup.find(namespace, filter.build(), operation.onPrimary())) {
             found = documents.next();
         }
         RawBuilder full = new RawBuilder(event.size() + (found == null ? 32 : found.size() + 32));

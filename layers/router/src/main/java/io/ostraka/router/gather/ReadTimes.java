@@ -133,7 +133,7 @@ public final class ReadTimes {
         return Optional.of(readsPrimary(operation) ? next() : Collections.max(List.of(after, time.operationTime())));
     }
 
-    static boolean readsPrimary(Operation operation) {
+    public static boolean readsPrimary(Operation operation) {
         return operation.isInTransaction()
                 || operation
                         .options()

@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.client.StartedCommand;
 import io.ostraka.wire.replicaset.ReadRouting;
@@ -88,9 +89,21 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
             return fromPrimary(
                     shard.run(database, request.command(), request.sequences(), request.repeatable(), operation));
         }
-        ReplicaSetClient.ReadReply read =
-                shard.read(database, request.command(), request.sequences(), readRouting, operation);
+        ReplicaSetClient.ReadReply read = shard.read(
+                database,
+                request.command(),
+                request.sequences(),
+                readRouting,
+                isConfigMetadata() ? operation.onPrimary() : operation);
         return new ShardAnswer.Done(request.shard(), read.host().map(shard::only), read.reply());
+    }
+
+    /** A read preference describes the shards' members. The config servers may have none of its tags. */
+    private boolean isConfigMetadata() {
+        return request.shard().equals(Shards.CATALOG)
+                || (request.shard().equals(ShardId.CONFIG)
+                        && !ReadTimes.readsPrimary(operation)
+                        && !shards.known(operation).contains(ShardId.CONFIG));
     }
 
     private ShardAnswer fromPrimary(RawDocument reply) {

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -22,6 +23,7 @@ public final class StreamCursor implements OpenCursor {
         private volatile Operation operation;
 
         private final Operation.Options opened;
+        private final Optional<RawDocument> requestWithSettings;
         private final Optional<QueryTime> queryTime;
         private final Set<MergedCursor> sources = new HashSet<>();
         private volatile Optional<BsonTimestamp> snapshot = Optional.empty();
@@ -29,18 +31,22 @@ public final class StreamCursor implements OpenCursor {
         public Current(Operation opener) {
             operation = opener;
             opened = opener.options();
+            requestWithSettings = QuerySettings.carriedBy(opener.request()).map(_ -> opener.request());
             queryTime = opener.queryTime();
         }
 
-        /** Returns the current operation with the opener's read concern, which a {@code getMore} does not repeat. */
+        /** Returns the current operation with the opener's read options and query settings, which a {@code getMore} does not repeat. */
         public Operation forJoin() {
             Operation now = operation;
             queryTime.ifPresent(now::fixQueryTime);
-            return opened.readConcern()
-                    .filter(_ -> !now.isInTransaction())
-                    .map(concern ->
-                            now.part(now.command(), now.request(), now.options().withReadConcern(concern)))
-                    .orElse(now);
+            Operation.Options options = now.options().withReadPreference(opened.readPreference());
+            return now.part(
+                    now.command(),
+                    requestWithSettings.orElse(now.request()),
+                    opened.readConcern()
+                            .filter(_ -> !now.isInTransaction())
+                            .map(options::withReadConcern)
+                            .orElse(options));
         }
 
         /** Returns the time at which a causally consistent pipeline reads all its collections. */

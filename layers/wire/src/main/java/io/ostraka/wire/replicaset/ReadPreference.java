@@ -48,6 +48,18 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         return operation.options().readPreference().map(ReadPreference::of).filter(read -> read.mode != Mode.PRIMARY);
     }
 
+    /** Whether only a shorter round trip could make another member preferable to this one. */
+    boolean isFirstChoice(ReplicaSetTopology.MemberState member) {
+        boolean eligible = maxStalenessSeconds == ANY_STALENESS
+                && (tags.isEmpty()
+                        || member.tags().entrySet().containsAll(tags.getFirst().entrySet()));
+        return switch (mode) {
+            case PRIMARY, PRIMARYPREFERRED -> member.primary();
+            case SECONDARY, SECONDARYPREFERRED -> eligible && !member.primary();
+            case NEAREST -> eligible;
+        };
+    }
+
     private static ReadPreference of(RawDocument raw) {
         BsonDocument document = raw.toBson();
         String word = document.get("mode") instanceof BsonString text ? text.getValue() : "primary";

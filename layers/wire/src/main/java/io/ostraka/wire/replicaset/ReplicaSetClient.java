@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -203,14 +204,15 @@ public final class ReplicaSetClient {
     }
 
     /** A probe waits for the slowest member, so it starts before the topology is stale. A hedged read accepts an older one. */
-    private ReplicaSetTopology topology(boolean hedge, Operation operation) {
+    private ReplicaSetTopology topology(
+            boolean hedge, Function<TopologyProbe, ReplicaSetTopology> await, Operation operation) {
         ReplicaSetTopology known = topology;
         Clock clock = operation.deadline().clock();
         if (!known.isDueForRefresh(clock)) {
             return known;
         }
         TopologyProbe running = startProbe(clock);
-        return (hedge ? known.isExpired(clock) : known.isStale(clock)) ? running.await(operation) : known;
+        return (hedge ? known.isExpired(clock) : known.isStale(clock)) ? await.apply(running) : known;
     }
 
     private synchronized TopologyProbe startProbe(Clock clock) {
@@ -276,8 +278,14 @@ public final class ReplicaSetClient {
                 .put("$readPreference", preference.raw())
                 .build();
         Deadline selection = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
-        while (true) {
-            ReplicaSetTopology known = topology(hedge, operation);
+        // Hedged reads and retries also need the distant members.
+        for (boolean nearOnly = !hedge; ; nearOnly = false) {
+            ReplicaSetTopology known = topology(
+                    hedge,
+                    nearOnly
+                            ? running -> running.awaitNear(preference, routing.latencyWindowMillis(), operation)
+                            : running -> running.await(operation),
+                    operation);
             List<String> candidates =
                     known.candidates(preference, routing.latencyWindowMillis(), rotation.getAndIncrement());
             for (String member : candidates) {

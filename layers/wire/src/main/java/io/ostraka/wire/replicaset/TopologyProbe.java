@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TopologyProbe {
     private final Clock clock;
+    private final long startedNanos;
     private final List<CompletableFuture<Optional<MemberState>>> members;
     private final CompletableFuture<ReplicaSetTopology> result;
     private final CompletableFuture<Void> expectedReplies;
@@ -24,6 +26,7 @@ final class TopologyProbe {
     /** Starts the probe. Operations do not wait for the {@code knownSilent} members, but use them once they reply. */
     TopologyProbe(ClusterClient client, List<String> hosts, Set<String> knownSilent, Clock clock) {
         this.clock = clock;
+        startedNanos = clock.nanos();
         members = hosts.stream()
                 .map(host -> CompletableFuture.supplyAsync(
                         () -> probe(client, host), Thread.ofVirtual().name("probe-" + host)::start))
@@ -57,6 +60,24 @@ final class TopologyProbe {
     /** Returns the members that reply within half of the operation's remaining time, so that a silent one cannot use it up. */
     ReplicaSetTopology await(Operation operation) {
         var _ = operation.waitFor(expectedReplies, operation.deadline().nanosLeft() / 2);
+        return replied();
+    }
+
+    /** Like {@link #await}, but does not wait for members that are too distant to be chosen for a read. */
+    ReplicaSetTopology awaitNear(ReadPreference read, long windowMillis, Operation operation) {
+        CompletableFuture<MemberState> nearest = new CompletableFuture<>();
+        for (CompletableFuture<Optional<MemberState>> member : members) {
+            var _ = member.thenAccept(state -> state.filter(read::isFirstChoice).ifPresent(nearest::complete));
+        }
+        long start = clock.nanos();
+        long limit = operation.deadline().nanosLeft() / 2;
+        var _ = operation.waitFor(CompletableFuture.anyOf(nearest, expectedReplies), limit);
+        if (nearest.isDone()) {
+            long windowEnd =
+                    startedNanos + TimeUnit.MILLISECONDS.toNanos(nearest.join().pingMillis() + windowMillis);
+            long left = Math.min(limit, windowEnd - start) - (clock.nanos() - start);
+            var _ = operation.waitFor(expectedReplies, Math.max(0, left));
+        }
         return replied();
     }
 

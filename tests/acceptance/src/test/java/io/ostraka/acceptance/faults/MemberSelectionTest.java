@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MemberSelectionTest {
+    private static final String SECONDARY = "$readPreference: {mode: 'secondary'}";
+
     private ClusterByHand cluster;
     private Server router;
 
@@ -32,8 +37,8 @@ class MemberSelectionTest {
     private final List<Server> members = new ArrayList<>();
 
     @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        cluster = new ClusterByHand(directory, 1);
+    void start(@TempDir Path directory, TestInfo test) throws IOException {
+        cluster = new ClusterByHand(directory, test.getDisplayName().contains("ConfigServers") ? 3 : 1);
         cluster.shard("shard0", 3);
         router = new Server("mongodb://" + cluster.router(), "d");
         run(router, "{create: 'c', writeConcern: {w: 3}}");
@@ -85,6 +90,106 @@ class MemberSelectionTest {
         assertThat(avoidsLaggingMember("{mode: 'secondary'}")).isFalse();
         assertThat(avoidsLaggingMember("{mode: 'secondary', maxStalenessSeconds: 90}"))
                 .isTrue();
+    }
+
+    @Test
+    void outputStagesTakeTheTargetsDefinitionFromThePrimary() {
+        run(members.getLast(), "{fsyncUnlock: 1}");
+        run(router, "{shardCollection: 'd.out', key: {_id: 1}, $db: 'admin'}");
+        run(router, "{unshardCollection: 'd.out', toShard: 'shard0', $db: 'admin'}");
+        run(router, "{insert: 'out', documents: [{}], writeConcern: {w: 3}}");
+        run(members.getLast(), "{fsync: 1, lock: true}");
+        run(router, "{createIndexes: 'out', indexes: [{key: {k: 1}, name: 'k', unique: true}], commitQuorum: 1}");
+        run(router, "{collMod: 'out', validator: {k: 1}}");
+        preferLaggingMember();
+        for (String stage : List.of("{$out: 'out'}", "{$merge: {into: 'out', on: 'k'}}")) {
+            run(
+                    router,
+                    "{aggregate: 1, pipeline: [{$documents: [{k: 1}]}, " + stage + "], cursor: {}, " + SECONDARY + "}");
+            assertThat(router.run("{listIndexes: 'out'}").toJson()).contains("unique");
+            assertThat(router.run("{listCollections: 1}").toJson()).contains("validator");
+        }
+    }
+
+    @Test
+    void joinsKeepTheReadPreferenceAfterTheFirstBatch() {
+        preferLaggingMember();
+        BsonDocument opened =
+                router.run("{aggregate: 1, pipeline: [{$documents: [{}]}, {$unionWith: 'c'}], cursor: {batchSize: 0}, "
+                        + SECONDARY + "}");
+        long id = opened.getDocument("cursor").getInt64("id").getValue();
+        assertThat(router.run("{getMore: {$numberLong: '" + id + "'}, collection: '$cmd.aggregate'}")
+                        .getDocument("cursor")
+                        .getArray("nextBatch"))
+                .hasSize(1);
+    }
+
+    @Test
+    void updateLookupIsNeverOlderThanItsEvent() {
+        long id = router.run(
+                        "{aggregate: 'c', pipeline: [{$changeStream: {fullDocument: 'updateLookup'}}], cursor: {}}")
+                .getDocument("cursor")
+                .getInt64("id")
+                .getValue();
+        preferLaggingMember();
+        run(router, "{update: 'c', updates: [{q: {}, u: {$set: {n: 1}}}]}");
+        BsonDocument event = router.run(
+                        "{getMore: {$numberLong: '" + id + "'}, collection: 'c', maxTimeMS: 60000, " + SECONDARY + "}")
+                .getDocument("cursor")
+                .getArray("nextBatch")
+                .getFirst()
+                .asDocument();
+        assertThat(event.getDocument("fullDocument")).containsKey("n");
+    }
+
+    @Test
+    void theFirstReadDoesNotWaitForADistantMember() {
+        delay(members.getLast(), "hello", 600_000);
+        delay(members.get(1), "find", 5_000);
+        // The limit leaves no room for a probe's timeout.
+        Awaiting.await(() -> {
+            run(router, "{flushRouterConfig: 1, $db: 'admin'}");
+            return router.run("{find: 'c', maxTimeMS: 6800, " + SECONDARY + "}").containsKey("cursor");
+        });
+    }
+
+    @Test
+    void tagsDoNotApplyToTheConfigServers() {
+        run(members.getLast(), "{fsyncUnlock: 1}");
+        BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
+        config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
+        config.getArray("members")
+                .forEach(member -> member.asDocument().put("tags", BsonDocument.parse("{dc: 'east'}")));
+        run(members.getFirst(), "{replSetReconfig: " + config.toJson() + "}");
+        for (String command : List.of(
+                "listCollections: 1",
+                "dbStats: 1",
+                "listDatabases: 1, $db: 'admin'",
+                "aggregate: 1, pipeline: [{$currentOp: {}}], cursor: {}, $db: 'admin'",
+                "aggregate: 'c', pipeline: [{$changeStream: {}}], cursor: {}")) {
+            run(router, "{" + command + ", $readPreference: {mode: 'secondary', tags: [{dc: 'east'}]}}");
+        }
+    }
+
+    @Test
+    void aJoinUsesTheCollationThatALaggingMemberLacks() {
+        widenLatencyWindow();
+        run(router, "{create: 'names', collation: {locale: 'en', strength: 2}}");
+        run(router, "{insert: 'names', documents: [{_id: 'a'}]}");
+        run(router, "{shardCollection: 'd.other', key: {_id: 1}, $db: 'admin'}");
+        String join = "{aggregate: 'names', pipeline: [{$unionWith: {pipeline: [{$documents: [{_id: 'A'}]}]}},"
+                + " {$group: {_id: '$_id'}}, {$facet: {groups: [], none: [{$skip: 9}, {$lookup: {from: 'other', pipeline: [], as: 'x'}}]}},"
+                + " {$unwind: '$groups'}], cursor: {}, " + SECONDARY + "}";
+        for (int turn = 0; turn < 6; turn++) {
+            run(router, "{count: 'c', " + SECONDARY + "}");
+            assertThat(router.run(join).getDocument("cursor").getArray("firstBatch"))
+                    .hasSize(1);
+        }
+    }
+
+    /** Call it before the router's first secondary read. */
+    private void preferLaggingMember() {
+        delay(members.get(1), "hello", 600_000);
     }
 
     private boolean avoidsLaggingMember(String preference) {

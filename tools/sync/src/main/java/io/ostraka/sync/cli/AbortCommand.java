@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 final class AbortCommand extends TargetCommand {
     @Override
     boolean execute(Output output, CompletableFuture<?> stop) {
-        try (Endpoint target = Connector.connect("target", to)) {
+        try (Endpoint target = Connector.connect("target", to, output)) {
             SyncRun.abort(target, new PaceOptions().workers(stop, output), output);
             return true;
         }

@@ -7,6 +7,7 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClients;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.wire.tls.ClientTls;
 import java.io.IOException;
@@ -31,12 +32,12 @@ final class Connector {
     private Connector() {}
 
     /** Takes a connection string, or {@code @FILE} for a file that holds one. */
-    static Endpoint connect(String role, String argument) {
+    static Endpoint connect(String role, String argument, Output output) {
         try {
             String uri = argument.startsWith("@")
                     ? Files.readString(Path.of(argument.substring(1))).strip()
                     : argument;
-            return new Endpoint(role, MongoClients.create(settings(role, uri)));
+            return new Endpoint(role, MongoClients.create(settings(role, uri, output)));
         } catch (IOException | GeneralSecurityException e) {
             throw new SyncException("Cannot read the URI file or the TLS files of the " + role + ": " + e, e);
         } catch (IllegalArgumentException e) {
@@ -47,7 +48,8 @@ final class Connector {
         }
     }
 
-    private static MongoClientSettings settings(String role, String uri) throws IOException, GeneralSecurityException {
+    private static MongoClientSettings settings(String role, String uri, Output output)
+            throws IOException, GeneralSecurityException {
         // The Java driver does not implement these standard options.
         Map<String, String> tls = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         TLS_FILE.matcher(uri)
@@ -60,8 +62,11 @@ final class Connector {
             throw new SyncException(
                     "A sync reads from the primaries. Remove readPreference from the URI of the " + role + ".");
         }
+        SilentServerWarning warning = new SilentServerWarning(role, output);
         MongoClientSettings.Builder settings = MongoClientSettings.builder()
                 .applyConnectionString(parsed)
+                .applyToServerSettings(server -> server.addServerMonitorListener(warning))
+                .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(warning))
                 .applicationName(WriteBlock.BYPASSING_APPLICATION)
                 .readConcern(ReadConcern.DEFAULT);
         if (!tls.isEmpty()) {
