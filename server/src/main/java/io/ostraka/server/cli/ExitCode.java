@@ -3,6 +3,7 @@ package io.ostraka.server.cli;
 /** Exit codes, those of {@code mongod} where it has one for the case. */
 enum ExitCode {
     CLEAN(0),
+    UNEXPECTED(1),
     BAD_OPTION(2),
     FATAL(14),
     PORT_IN_USE(48),

@@ -1,6 +1,7 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.Spelling;
@@ -53,9 +54,13 @@ public final class Main {
         } catch (StartRefused e) {
             console.err().println("ostraka: " + e.getMessage());
             console.exit(e.isPortInUse() ? ExitCode.PORT_IN_USE : ExitCode.FAILED);
-        } catch (FolderRefused | UncheckedIOException | StorageFailure | RaftFailure e) {
+        } catch (FolderRefused | UncheckedIOException | StorageFailure | RaftFailure | CommandException e) {
             console.err().println("ostraka: " + e.getMessage());
             console.exit(ExitCode.FAILED);
+        } catch (RuntimeException e) {
+            // Without an explicit exit, the shutdown hook would wait for this thread until its timeout.
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
+            console.exit(ExitCode.UNEXPECTED);
         }
     }
 

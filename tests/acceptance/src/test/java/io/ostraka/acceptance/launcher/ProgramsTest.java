@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -367,6 +368,31 @@ class ProgramsTest {
             assertThat(client.getDatabase("d").getCollection("c").countDocuments())
                     .isEqualTo(30);
             client.getDatabase("d").getCollection("c").insertOne(new Document("x", 31));
+            assertThat(cluster.stop()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void clusterExitsUntilAMissingShardDirectoryIsPutBack() throws IOException {
+        Path data = folder.resolve("incomplete");
+        int port = ChildProcess.freePorts(10);
+        try (ChildProcess cluster = cluster(data, port)) {
+            assertThat(cluster.stop()).isZero();
+        }
+        Path shard = data.resolve("shard0");
+        Path saved = Files.move(shard, folder.resolve("saved"));
+        expect(
+                100,
+                "does not have the data of shard 'shard0'",
+                "cluster",
+                "--data",
+                data.toString(),
+                "--port",
+                "" + port);
+        Files.move(shard, folder.resolve("empty"));
+        Files.move(saved, shard);
+        try (ChildProcess cluster = cluster(data, port)) {
             assertThat(cluster.stop()).isZero();
         }
     }
