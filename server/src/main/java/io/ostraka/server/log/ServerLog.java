@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.ostraka.wire.common.RecentLog;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /** The log of one program: set up once, rotated on demand, its last lines kept. Safe for many threads. */
@@ -31,16 +35,20 @@ public final class ServerLog implements RecentLog, AutoCloseable {
     }
 
     private static final long MAX_RETAINED_CHARS = 4 << 20;
+    private static final long MAX_QUEUED_CHARS = 4 << 20;
 
     private final Optional<Path> file;
     private final Rotation rotation;
     private final PrintStream terminal;
     private final Map<String, Deque<String>> recent = new HashMap<>();
     private final Map<String, Long> totals = new HashMap<>();
+    private final Queue<String> queued = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedChars = new AtomicLong();
+    private final AtomicBoolean writing = new AtomicBoolean();
     private long retainedChars;
     private OutputStream out;
 
-    private ServerLog(Optional<Path> file, Rotation rotation, PrintStream terminal) {
+    ServerLog(Optional<Path> file, Rotation rotation, PrintStream terminal) {
         this.file = file;
         this.rotation = rotation;
         this.terminal = terminal;
@@ -66,7 +74,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
         });
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        UnsynchronizedAppenderBase<ILoggingEvent> appender = new UnsynchronizedAppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
                 log.write(event);
@@ -146,12 +154,38 @@ public final class ServerLog implements RecentLog, AutoCloseable {
         }
     }
 
-    private synchronized void write(ILoggingEvent event) {
+    /**
+     * Leaves a line to the thread that is already writing, so that new connections do not queue behind thousands of slow
+     * queries. Warnings and errors are written before this returns, because the process may be about to exit.
+     */
+    void write(ILoggingEvent event) {
         String line = JsonLine.of(event);
-        keep("global", line);
-        if (event.getLevel().isGreaterOrEqual(Level.WARN) && isStartupWarning(event)) {
+        boolean warning = event.getLevel().isGreaterOrEqual(Level.WARN);
+        if (warning && isStartupWarning(event)) {
             keep("startupWarnings", line);
         }
+        queued.add(line);
+        if (queuedChars.addAndGet(line.length()) > MAX_QUEUED_CHARS || warning) {
+            writeQueued();
+        }
+        while (!queued.isEmpty() && writing.compareAndSet(false, true)) {
+            try {
+                writeQueued();
+            } finally {
+                writing.set(false);
+            }
+        }
+    }
+
+    private synchronized void writeQueued() {
+        for (String line = queued.poll(); line != null; line = queued.poll()) {
+            queuedChars.addAndGet(-line.length());
+            writeLine(line);
+        }
+    }
+
+    private void writeLine(String line) {
+        keep("global", line);
         if (out == null) {
             terminal.println(line);
             return;
@@ -168,7 +202,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
                 && event.getKeyValuePairs().stream().anyMatch(pair -> pair.key.equals("startupWarning"));
     }
 
-    private void keep(String log, String line) {
+    private synchronized void keep(String log, String line) {
         Deque<String> lines = recent.computeIfAbsent(log, ignored -> new ArrayDeque<>());
         lines.addLast(line);
         retainedChars += line.length();
@@ -196,16 +230,19 @@ public final class ServerLog implements RecentLog, AutoCloseable {
 
     @Override
     public synchronized List<String> lines(String log) {
+        writeQueued();
         return List.copyOf(recent.getOrDefault(log, new ArrayDeque<>()));
     }
 
     @Override
     public synchronized long total(String log) {
+        writeQueued();
         return totals.getOrDefault(log, 0L);
     }
 
     @Override
     public synchronized void close() {
+        writeQueued();
         if (out != null) {
             try {
                 out.close();
