@@ -96,6 +96,30 @@ final class MigrationRecipient extends CopyStream {
         return new BsonBinary(request.plan.id());
     }
 
+    /** Drops a view or empty collection that a failed {@code movePrimary} or {@code shardCollection} left under this name. */
+    private void dropLeftover(Operation operation) {
+        Optional<UUID> leftover = parts.writes()
+                .views()
+                .catalog()
+                .find(namespace())
+                .map(CollectionEntry::uuid)
+                .filter(uuid -> !uuid.equals(request.plan.uuid()));
+        // The refresh comes second, so that it rules out a newer collection of this name.
+        if (leftover.isPresent() && isOf(parts.refresher().refresh(namespace(), operation), request.plan.uuid())) {
+            var _ = new AtomicWrite(parts.writes().unseenWrites())
+                    .run(List.of(namespace()), List.of(), operation, evaluation -> {
+                        evaluation
+                                .view()
+                                .find(namespace())
+                                .filter(entry -> entry.uuid().equals(leftover.get())
+                                        && entry.ownership().isEmpty()
+                                        && evaluation.view().totals(entry).documents() == 0)
+                                .ifPresent(_ -> evaluation.drop(namespace()));
+                        return true;
+                    });
+        }
+    }
+
     /**
      * Makes the collection with its indexes, and cleans up what an earlier move of the range left.
      *
@@ -103,6 +127,7 @@ final class MigrationRecipient extends CopyStream {
      */
     void prepare() {
         var operation = parts.operation("receive");
+        dropLeftover(operation);
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 Optional.of(request.plan.uuid()), request.options, request.indexes, initialOwnership(operation));
         boolean made =

@@ -89,6 +89,37 @@ class MovePrimaryCleanupTest {
         }
     }
 
+    @Test
+    void migrationReplacesLeftoversWithoutDocuments(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("old", 1);
+            cluster.shard("new", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient recipient =
+                            ClusterByHand.direct(cluster.members("new").getFirst())) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'd', primaryShard: 'old'}");
+                MongoDatabase leftovers = recipient.getDatabase("d");
+                leftovers.createView("view", "c", List.of());
+                leftovers.createCollection("empty");
+                leftovers.getCollection("used").insertOne(new Document("_id", 2));
+                for (String name : List.of("view", "empty", "used")) {
+                    var collection = client.getDatabase("d").getCollection(name);
+                    collection.insertOne(new Document("_id", 1));
+                    admin.run("{shardCollection: 'd." + name + "', key: {_id: 1}}");
+                    String move = "{moveChunk: 'd." + name + "', find: {_id: 1}, to: 'new'}";
+                    if (name.equals("used")) {
+                        assertThat(admin.refusal(move)).isEqualTo(ErrorCode.OPERATION_FAILED.number());
+                    } else {
+                        admin.run(move);
+                    }
+                    assertThat(collection.find()).containsExactly(new Document("_id", 1));
+                }
+                assertThat(leftovers.getCollection("used").find()).containsExactly(new Document("_id", 2));
+            }
+        }
+    }
+
     private static void changeViews(MongoDatabase database) {
         database.getCollection("dropped").drop();
         database.runCommand(Document.parse("{collMod: 'narrowed', viewOn: 'c', pipeline: [{$match: {a: 1}}]}"));
