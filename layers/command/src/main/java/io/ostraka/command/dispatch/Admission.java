@@ -1,66 +1,99 @@
 package io.ostraka.command.dispatch;
 
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.RunPermits;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.bson.BsonType;
 
 /**
- * Limits concurrent requests; excess requests queue within their deadline. Control and stateless commands never wait,
- * so an overloaded server can be inspected and stopped. Internal requests have a separate limit, so that they cannot
+ * Limits concurrent requests; excess requests queue within their deadline. A request that waits, as for a lock, a shard or
+ * a change event, counts only towards a larger limit that protects the heap. Control and stateless commands never queue,
+ * so an overloaded server can be inspected and stopped. Internal requests have separate limits, so that they cannot
  * queue behind the client requests that wait for them.
  */
 public final class Admission {
-    /** An admission ticket, released by {@link #close}. */
-    public interface Seat extends AutoCloseable {
-        @Override
-        void close();
+    private static final long TIMEOUT_MILLIS = 60_000;
+    private static final long KILL_CHECK_MILLIS = 1_000;
+    private static final long HEAP_BYTES_PER_REQUEST = 128 << 10;
+
+    private record Limits(Semaphore started, RunPermits working) {
+        static Limits of(int working) {
+            long fitting = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_REQUEST;
+            return new Limits(
+                    new Semaphore(Math.clamp(fitting, working, Integer.MAX_VALUE), true), new RunPermits(working));
+        }
     }
 
-    private static final Seat FREE = () -> {};
-    private static final long WAITS_AT_MOST_MILLIS = 60_000;
-
-    private final Semaphore clients;
-    private final Semaphore cluster;
+    private final Limits clients;
+    private final Limits cluster;
 
     public Admission(int ofClients, int ofCluster) {
-        clients = new Semaphore(ofClients, true);
-        cluster = new Semaphore(ofCluster, true);
+        clients = Limits.of(ofClients);
+        cluster = Limits.of(ofCluster);
     }
 
-    /** Admits 1,000 client requests and 10,000 internal requests. */
+    /** Lets 1,000 client requests and 10,000 internal requests work at once. */
     public static Admission standard() {
         return new Admission(1_000, 10_000);
     }
 
-    Seat enter(CommandRequirements.Kind kind, Operation operation) {
-        switch (kind) {
-            case STATELESS, CONTROL -> {
-                return FREE;
-            }
-            case READ, WRITE -> {
-                Semaphore seats = operation.client().ofCluster() ? cluster : clients;
-                if (!seats.tryAcquire()) {
-                    waitFor(seats, operation);
-                }
-                return seats::release;
-            }
+    <T> T run(CommandRequirements.Kind kind, Operation operation, Supplier<T> command) {
+        boolean exempt = switch (kind) {
+            case STATELESS, CONTROL -> true;
+            case READ, WRITE -> listsOperations(operation);
+        };
+        if (exempt) {
+            return command.get();
         }
-        throw new IllegalStateException("a command is of one kind");
+        Limits limits = operation.client().ofCluster() ? cluster : clients;
+        acquire(limits.started, operation);
+        try {
+            acquire(limits.working, operation);
+            return limits.working.runAndRelease(command);
+        } finally {
+            limits.started.release();
+        }
     }
 
-    private static void waitFor(Semaphore seats, Operation operation) {
+    /** Whether this is the aggregation behind mongosh's {@code db.currentOp()}. */
+    private static boolean listsOperations(Operation operation) {
+        if (!operation.command().equals("aggregate") || !operation.database().equals("admin")) {
+            return false;
+        }
+        RawCursor pipeline = operation.request().find("pipeline");
+        if (pipeline == null || pipeline.type() != BsonType.ARRAY) {
+            return false;
+        }
+        RawCursor stage = pipeline.document().cursor();
+        return stage.next()
+                && stage.isDocument()
+                && "$currentOp".equals(stage.document().firstName());
+    }
+
+    private static void acquire(Semaphore permits, Operation operation) {
+        if (permits.tryAcquire()) {
+            return;
+        }
+        Deadline deadline = operation.deadline().atMost(TIMEOUT_MILLIS);
         try {
-            long nanos = operation.deadline().atMost(WAITS_AT_MOST_MILLIS).nanosLeft();
-            if (!seats.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
-                throw MAX_TIME_MS_EXPIRED.because(
-                        "Timed out waiting for admission: too many operations are running. Retry later.");
+            while (!permits.tryAcquire(deadline.atMost(KILL_CHECK_MILLIS).nanosLeft(), TimeUnit.NANOSECONDS)) {
+                if (deadline.hasPassed()) {
+                    throw MAX_TIME_MS_EXPIRED.because(
+                            "Timed out waiting for admission: too many operations are running. Retry later.");
+                }
+                operation.checkNotCanceled();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             operation.checkAlive();
-            throw io.ostraka.core.error.ErrorCode.INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("operation was interrupted");
         }
     }
 }

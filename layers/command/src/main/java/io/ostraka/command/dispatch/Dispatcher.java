@@ -306,7 +306,11 @@ public final class Dispatcher {
             counters.failed(command.name());
             throw failed;
         } finally {
-            counters.usage().note(namespace, command, clock.nanos() - started);
+            counters.usage()
+                    .note(
+                            namespace,
+                            command,
+                            clock.nanos() - started - operation.examined().idleNanos());
         }
     }
 
@@ -375,19 +379,19 @@ public final class Dispatcher {
     private <R> RawDocument runAdmitted(Command<R> command, String namespace, Fields fields, Operation operation) {
         R request = parse(command, fields);
         fields.refuseUnknown();
-        operation.memory().interruptWith(operation::checkAlive);
         // The maxTimeMS of a getMore is the time to wait for new data.
-        operation
-                .memory()
-                .query()
-                .interruptWith((command.name().equals("getMore") ? operation.unhurried() : operation)::checkAlive);
+        Operation waiter = command.name().equals("getMore") ? operation.unhurried() : operation;
+        operation.memory().interruptWith(waiter::checkAlive);
+        operation.memory().query().interruptWith(waiter::checkAlive);
         operations.begin(operation);
         Optional<RawDocument> reply = Optional.empty();
         Optional<CommandException> error = Optional.empty();
-        try (Admission.Seat _ = admission.enter(command.needs().kind(), operation)) {
-            operation.checkAlive();
-            WriteBlock.check(rules, command, operation);
-            RawDocument answer = operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
+        try {
+            RawDocument answer = admission.run(command.needs().kind(), waiter, () -> {
+                waiter.checkAlive();
+                WriteBlock.check(rules, command, operation);
+                return operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
+            });
             reply = Optional.of(answer);
             if (!operation.client().ofCluster() && !operation.isAnalysis()) {
                 observer.succeeded(command.name(), namespace, fields);
@@ -405,7 +409,9 @@ public final class Dispatcher {
                                 ? 0
                                 : error.map(CommandException::number).orElse(INTERNAL_ERROR.number()));
             }
-            long took = clock.nanos() - operation.startedNanos();
+            long took = clock.nanos()
+                    - operation.startedNanos()
+                    - operation.examined().idleNanos();
             operation.examined().finished(took);
             timer.finished(operation, namespace, fields, took);
             if (!access.awaitsLogin(operation.client())) {

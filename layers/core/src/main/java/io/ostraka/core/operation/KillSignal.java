@@ -2,6 +2,7 @@ package io.ostraka.core.operation;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.RunPermits;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ final class KillSignal {
         Set<CompletableFuture<Void>> others = waiting();
         CompletableFuture<Void> woken = new CompletableFuture<>();
         others.add(woken);
+        RunPermits.beginWait();
         try {
             // Unlike a callback on the future itself, this one is unlinked when the wait ends.
             var unused = CompletableFuture.anyOf(future, woken).whenComplete((_, _) -> woken.complete(null));
@@ -41,6 +43,7 @@ final class KillSignal {
                 boolean ignored = clock.await(woken, nanosAtMost);
             }
         } finally {
+            RunPermits.endWait();
             others.remove(woken);
             woken.complete(null);
         }

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.RunPermits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -480,6 +481,16 @@ public final class Operation {
         return future.isDone();
     }
 
+    /** Runs a tailable cursor's wait for new data, which does not count towards the operation's reported duration. */
+    public <T> T awaitData(Supplier<T> wait) {
+        long start = deadline.clock().nanos();
+        try {
+            return wait.get();
+        } finally {
+            examined.addIdleNanos(deadline.clock().nanos() - start);
+        }
+    }
+
     private void park(CompletableFuture<?> future, long nanosAtMost) {
         try {
             if (!future.isDone()) {
@@ -513,6 +524,7 @@ public final class Operation {
      * ExceededTimeLimit after the timeout.
      */
     public void awaitLock(Lock lock, long nanosAtMost) {
+        RunPermits.beginWait();
         try {
             if (!lock.tryLock(Math.min(nanosAtMost, deadline.nanosLeft()), TimeUnit.NANOSECONDS)) {
                 checkAlive();
@@ -523,6 +535,8 @@ public final class Operation {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw INTERRUPTED.because("operation was interrupted");
+        } finally {
+            RunPermits.endWait();
         }
     }
 

@@ -32,6 +32,7 @@ public final class OperationStats {
     private boolean sorts;
     private final AtomicInteger lockWaits = new AtomicInteger();
     private volatile List<LongAdder> durationTotals = List.of();
+    private volatile long idleNanos;
     private long keys;
     private long documents;
     private Optional<Work> work = Optional.empty();
@@ -96,6 +97,15 @@ public final class OperationStats {
 
     public boolean isWaitingForLock() {
         return lockWaits.get() > 0;
+    }
+
+    synchronized void addIdleNanos(long nanos) {
+        idleNanos += nanos;
+    }
+
+    /** Returns the time spent in {@link Operation#awaitData}. */
+    public long idleNanos() {
+        return idleNanos;
     }
 
     /** Requests that an equal share of this operation's duration be added to a total when it ends. */

@@ -34,7 +34,12 @@ public final class Bell {
             if (left <= 0) {
                 return false;
             }
-            boolean unused = clock.await(ring, left);
+            RunPermits.beginWait();
+            try {
+                boolean unused = clock.await(ring, left);
+            } finally {
+                RunPermits.endWait();
+            }
         }
     }
 }

@@ -31,7 +31,7 @@ public final class Awaiting {
         }
         CompletableFuture<Void> change = views.progress().reaches(seen + 1);
         try {
-            boolean unused = operation.waitFor(change, left);
+            boolean unused = operation.awaitData(() -> operation.waitFor(change, left));
         } finally {
             change.cancel(false);
         }

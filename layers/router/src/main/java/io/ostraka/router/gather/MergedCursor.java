@@ -134,6 +134,9 @@ public final class MergedCursor implements OpenCursor {
 
     /** The shard whose document is next, or null where there is none. */
     private ShardCursor next(int most, boolean mayFetch, Operation operation) {
+        if (shape.tailable() && shape.order().isEmpty()) {
+            return operation.awaitData(() -> anyNext(most, mayFetch, operation));
+        }
         return shape.order().isEmpty() ? anyNext(most, mayFetch, operation) : sortedNext(most, operation);
     }
 

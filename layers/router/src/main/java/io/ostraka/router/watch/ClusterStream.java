@@ -248,7 +248,7 @@ public final class ClusterStream implements OpenCursor {
                             behind.stream().map(ShardFeed::answer).toArray(CompletableFuture<?>[]::new)),
                     Math.min(nanosAtMost, ShardFeed.REACH_PAUSE_NANOS));
         } else if (answers.length > 0) {
-            var _ = operation.waitFor(CompletableFuture.anyOf(answers), nanosAtMost);
+            var _ = operation.awaitData(() -> operation.waitFor(CompletableFuture.anyOf(answers), nanosAtMost));
         }
         feeds.forEach(ShardFeed::check);
     }

@@ -14,11 +14,13 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.Filters;
 import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.Clients;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.Document;
@@ -74,6 +76,19 @@ class ProfilerTest {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         MongoException.class, e -> assertThat(e.getCode()).isEqualTo(code));
+    }
+
+    @Test
+    void durationOfAGetMoreOmitsItsWaitForEvents() {
+        things.insertOne(new Document());
+        profile("{profile: 2}");
+        try (var stream =
+                things.watch().maxAwaitTime(200, TimeUnit.MILLISECONDS).cursor()) {
+            Awaiting.await(() -> stream.tryNext() == null
+                    && entries().stream()
+                            .anyMatch(entry ->
+                                    entry.getString("op").equals("getmore") && entry.getInteger("millis") < 100));
+        }
     }
 
     @Test
