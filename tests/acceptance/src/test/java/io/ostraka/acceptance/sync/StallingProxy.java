@@ -1,10 +1,12 @@
 package io.ostraka.acceptance.sync;
 
+import io.ostraka.sync.client.Workers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -20,11 +22,19 @@ final class StallingProxy implements AutoCloseable {
     private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
     private final String marker;
     private final Held held;
+    private volatile Duration latency = Duration.ZERO;
 
     StallingProxy(Side side, String marker, Held held) throws IOException {
         this.marker = marker;
         this.held = held;
         Thread.ofVirtual().start(() -> accept(side.cluster.port()));
+    }
+
+    /** Creates a proxy that only delays the traffic, in each direction. */
+    static StallingProxy withLatency(Side side, Duration latency) throws IOException {
+        StallingProxy proxy = new StallingProxy(side, "never sent", Held.REQUEST);
+        proxy.latency = latency;
+        return proxy;
     }
 
     String uri() {
@@ -64,6 +74,7 @@ final class StallingProxy implements AutoCloseable {
                 if (stalled.isDone() && !(first && held == Held.REPLY)) {
                     resumed.join();
                 }
+                Workers.await(resumed, latency);
                 to.getOutputStream().write(buffer, 0, n);
             }
         } catch (IOException _) {

@@ -15,6 +15,7 @@ import io.ostraka.sync.client.Bsons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -118,6 +119,16 @@ class SyncSafetyTest {
         source.start("cutover", target).exitsWith(0);
         assertThat(source.isWritable()).isFalse();
         assertThat(target.isWritable()).isTrue();
+    }
+
+    @Test
+    void changesArriveFromADistantSource() throws IOException {
+        copy();
+        source.run("{insert: 'users', documents: [{_id: 3}]}");
+        try (StallingProxy proxy = StallingProxy.withLatency(source, Duration.ofMillis(55))) {
+            SyncProcess.start("cutover", proxy.uri(), target.uri).exitsWith(0);
+        }
+        assertThat(target.contents()).isEqualTo(source.contents());
     }
 
     @Test

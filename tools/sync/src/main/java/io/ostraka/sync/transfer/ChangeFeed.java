@@ -63,8 +63,9 @@ public final class ChangeFeed implements AutoCloseable {
     /** Returns the next events, which can be none. */
     public Changes next() {
         Changes changes = new Changes();
-        long start = Clock.SYSTEM.nanos();
         BsonTimestamp now = source.now();
+        // A round trip can take longer than the limit, so the one above must not count.
+        long start = Clock.SYSTEM.nanos();
         Duration limit = MAX_WAIT;
         while (!changes.isFull() && (cursor.available() > 0 || Clock.SYSTEM.nanos() - start < limit.toNanos())) {
             RawBsonDocument event = cursor.tryNext();
