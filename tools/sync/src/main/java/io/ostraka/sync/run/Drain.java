@@ -26,6 +26,9 @@ final class Drain implements AutoCloseable {
     private static final Duration ACCEPTABLE_LAG = Duration.ofSeconds(2);
     private static final int MAX_CATCH_UP_ROUNDS = 20;
 
+    /** Roughly the requests to each side in a round with few changes. Further rounds cannot save their latency. */
+    private static final int ROUND_TRIPS_PER_ROUND = 20;
+
     private final Sides sides;
     private final Scope scope;
     private final Lease lease;
@@ -47,10 +50,11 @@ final class Drain implements AutoCloseable {
         requireEqual(verifier);
         sides.output().result("Verified " + verifier.compared() + " documents that no earlier verification covered.");
         follower.expedite();
+        long acceptableNanos = ACCEPTABLE_LAG.toNanos() + ROUND_TRIPS_PER_ROUND * pingBothSidesNanos();
         for (int round = 0; round < MAX_CATCH_UP_ROUNDS; round++) {
             long start = Clock.SYSTEM.nanos();
             catchUp();
-            if (Clock.SYSTEM.nanos() - start < ACCEPTABLE_LAG.toNanos()) {
+            if (Clock.SYSTEM.nanos() - start < acceptableNanos) {
                 return;
             }
         }
@@ -97,6 +101,13 @@ final class Drain implements AutoCloseable {
     /** Makes a running {@link #finish} fail before its next write. */
     void cancel() {
         canceled = true;
+    }
+
+    private long pingBothSidesNanos() {
+        long start = Clock.SYSTEM.nanos();
+        sides.source().now();
+        sides.target().now();
+        return Clock.SYSTEM.nanos() - start;
     }
 
     private Position catchUp() {
