@@ -20,7 +20,10 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.Clients;
+import io.ostraka.lab.cli.LabCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -183,6 +186,23 @@ class SecuredProcessesTest {
     client.db().collection('orders').countDocuments()
         .then(count => console.log('count', count)).finally(() => client.close());
     """, uri).output()).contains("count " + DOCUMENTS);
+    }
+
+    @Test
+    @Tag("long")
+    void theLabUsesTheTlsFilesOfItsUri() throws Exception {
+        start("mongod", 0, authority.flags("requireTLS", certificate));
+        try (MongoClient client = connect(host(0))) {
+            orders(client).insertMany(List.of(new Document(), new Document()));
+        }
+        Path uri = Files.writeString(
+                directory.resolve("uri"),
+                "mongodb://" + host(0) + "/?tlsCAFile=" + authority.file() + "&tlsCertificateKeyFile="
+                        + application.file());
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        int code = LabCommand.run(List.of("--uri", "@" + uri, "--collection", "shop.orders"), writer, writer, false);
+        assertThat(code).as(output.toString()).isZero();
     }
 
     @Test

@@ -20,7 +20,10 @@ import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.recipe.Recipe;
+import io.ostraka.wire.tls.ClientUri;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,8 @@ final class InputOptions {
     @Option(
             names = "--uri",
             paramLabel = "URI",
-            description = "Read from a running Ostraka or MongoDB. Nothing is written to it.")
+            description =
+                    "Read from a running Ostraka or MongoDB. Nothing is written to it. @FILE reads the URI from a file.")
     private @Nullable String uri;
 
     @Option(
@@ -246,7 +250,7 @@ final class InputOptions {
     }
 
     private <T> T connected(String name, Diagnostics diagnostics, Function<LiveSource, T> load) {
-        try (LiveSource source = new LiveSource(connectionString(), name, diagnostics)) {
+        try (LiveSource source = connect(name, diagnostics)) {
             product = source.product();
             liveShards = source.shards();
             return load.apply(source);
@@ -257,9 +261,12 @@ final class InputOptions {
     }
 
     /** Parses the URI here because the option parser's error would repeat it, including any password. */
-    private ConnectionString connectionString() {
+    private LiveSource connect(String name, Diagnostics diagnostics) {
         try {
-            return new ConnectionString(Objects.requireNonNull(uri));
+            ClientUri parsed = ClientUri.read(Objects.requireNonNull(uri));
+            return new LiveSource(new ConnectionString(parsed.forDriver()), parsed.tls(), name, diagnostics);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new LabException("--uri: cannot read the URI file or the TLS files: " + e, e);
         } catch (IllegalArgumentException e) {
             throw new LabException("--uri: " + e.getMessage(), e);
         }

@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -54,13 +55,15 @@ public final class LiveSource implements AutoCloseable {
 
     private final Diagnostics diagnostics;
 
-    public LiveSource(ConnectionString uri, String databaseName, Diagnostics diagnostics) {
+    public LiveSource(ConnectionString uri, Optional<SSLContext> tls, String databaseName, Diagnostics diagnostics) {
         this.diagnostics = diagnostics;
         client = MongoClients.create(MongoClientSettings.builder()
                 .applicationName("ostraka lab")
                 .applyToClusterSettings(cluster -> cluster.serverSelectionTimeout(10, TimeUnit.SECONDS))
                 .applyToSocketSettings(socket -> socket.readTimeout(30, TimeUnit.MINUTES))
                 .applyConnectionString(uri)
+                .applyToSslSettings(
+                        ssl -> tls.ifPresent(context -> ssl.enabled(true).context(context)))
                 .build());
         database = client.getDatabase(databaseName);
     }
