@@ -3,6 +3,7 @@ package io.ostraka.core.placement;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -19,9 +20,11 @@ import org.jspecify.annotations.NullMarked;
  * @param entries the collection of its entries
  * @param readable whether it is complete
  * @param maintained whether shards maintain it. Until then it only makes routers send multi-document writes as transactions.
+ * @param zone the zone that confines its entries
  */
 @NullMarked
-public record GlobalIndex(String name, RawDocument spec, Namespace entries, boolean readable, boolean maintained) {
+public record GlobalIndex(
+        String name, RawDocument spec, Namespace entries, boolean readable, boolean maintained, Optional<String> zone) {
     public static final String FIELD = "globalIndexes";
     public static final String ENTRIES_PREFIX = "system.globalIndex.";
 
@@ -36,14 +39,23 @@ public record GlobalIndex(String name, RawDocument spec, Namespace entries, bool
                 RawDocument.of(spec),
                 Namespace.parse(stored.getString("entries").getValue()),
                 stored.getBoolean("readable").getValue(),
-                stored.getBoolean("maintained", BsonBoolean.TRUE).getValue());
+                stored.getBoolean("maintained", BsonBoolean.TRUE).getValue(),
+                Optional.ofNullable(stored.getString("zone", null)).map(BsonString::getValue));
     }
 
     public BsonDocument toBson() {
-        return new BsonDocument("spec", spec.toBson())
+        BsonDocument stored = new BsonDocument("spec", spec.toBson())
                 .append("entries", new BsonString(entries.toString()))
                 .append("readable", BsonBoolean.valueOf(readable))
                 .append("maintained", BsonBoolean.valueOf(maintained));
+        zone.ifPresent(value -> stored.append("zone", new BsonString(value)));
+        return stored;
+    }
+
+    /** Returns the {@code global} option that creates this index again. */
+    public BsonValue option() {
+        return zone.<BsonValue>map(value -> new BsonDocument("zone", new BsonString(value)))
+                .orElse(BsonBoolean.TRUE);
     }
 
     /** Reads what {@link #putInto} has written. */

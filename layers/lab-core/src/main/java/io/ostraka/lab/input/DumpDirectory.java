@@ -61,6 +61,7 @@ public final class DumpDirectory {
                 collections.add(source.metadata(file, new Namespace(database, name)));
             }
         }
+        diagnostics.note("A dump shows neither shard keys nor zones. If the database has any, plan it with --uri.");
         return DatabaseSample.read(
                 database,
                 collections,

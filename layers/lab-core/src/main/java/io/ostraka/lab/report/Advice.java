@@ -167,6 +167,11 @@ final class Advice {
                                 Stream.of(
                                         target == Product.OSTRAKA
                                                 ? "Global indexes keep such fields unique (globalUniqueIndexes: true) and target lookups by them, but make each insert and delete a transaction across shards."
+                                                        + (analysis.data()
+                                                                        .collection()
+                                                                        .hasZones()
+                                                                ? " They store indexed values and shard keys outside their zone."
+                                                                : "")
                                                 : "To keep such a field unique, store its values in a second collection that is sharded by it, and write both in one transaction. Or leave this collection unsharded."))
                         .toList();
     }

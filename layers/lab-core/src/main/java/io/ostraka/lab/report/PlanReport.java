@@ -263,7 +263,10 @@ public final class PlanReport extends Report {
                 : choice.candidate().measures().growth().pinnedRanges().stream()
                         .map(range -> JsonReport.zone(range.zone(), range.min(), range.max()))
                         .toList();
-        if (!zones.isEmpty()) {
+        // As in the script, the ranges of a colocated collection are not pinned.
+        if (!zones.isEmpty()
+                && (collection.zoned()
+                        || collection.analysis().data().collection().colocated().isEmpty())) {
             json.append("zones", zones);
         }
         return json.append("projectedBytes", collection.analysis().scenario().bytes())

@@ -106,7 +106,7 @@ public final class IndexedLookups {
             // listIndexes reports MongoDB's ICU version, not the one that built the entries.
             collation.put("version", new BsonString(Collation.VERSION));
         }
-        return new GlobalIndex("", RawDocument.of(local), collection.namespace(), true, true);
+        return new GlobalIndex("", RawDocument.of(local), collection.namespace(), true, true, Optional.empty());
     }
 
     /** A lookup uses either the whole key or only its first field. */

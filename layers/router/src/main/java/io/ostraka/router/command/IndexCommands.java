@@ -273,10 +273,12 @@ final class IndexCommands {
                     false,
                     operation);
             UnaryOperator<RawDocument> marked = index -> globalIndex(routing, index)
-                            .filter(GlobalIndex::readable)
-                            .isPresent()
-                    ? new RawBuilder().elements(index).put("global", true).build()
-                    : index;
+                    .filter(GlobalIndex::readable)
+                    .map(global -> new RawBuilder()
+                            .elements(index)
+                            .put("global", global.option())
+                            .build())
+                    .orElse(index);
             return new MergedCursor(
                     opened.cursors(),
                     new MergedCursor.Shape(Optional.empty(), 0, 0, marked, false),

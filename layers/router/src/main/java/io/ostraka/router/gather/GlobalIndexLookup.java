@@ -88,7 +88,8 @@ public final class GlobalIndexLookup {
         if (bounds.isEmpty()) {
             BsonDocument advice = target.whyBroadcast()
                     .flatMap(_ -> Targeter.suggestGlobalIndex(routing, filter))
-                    .map(key -> new BsonDocument("suggestedGlobalIndex", key))
+                    .map(key -> new BsonDocument("suggestedGlobalIndex", key)
+                            .append("globalIndexCost", new BsonString(Targeter.GLOBAL_INDEX_COST)))
                     .orElseGet(BsonDocument::new);
             return new Target(
                     target.shards(),
@@ -120,7 +121,8 @@ public final class GlobalIndexLookup {
         for (GlobalIndex index : routing.globalIndexes()) {
             BsonDocument spec = index.spec().toBson().clone();
             if (index.readable() && spec.remove("partialFilterExpression") instanceof BsonDocument partial) {
-                GlobalIndex full = new GlobalIndex(index.name(), RawDocument.of(spec), index.entries(), true, true);
+                GlobalIndex full =
+                        new GlobalIndex(index.name(), RawDocument.of(spec), index.entries(), true, true, index.zone());
                 if (GlobalIndexBounds.choose(List.of(full), filter, routing.collation(collation))
                         .isPresent()) {
                     return "; global index '" + index.name() + "' is not used because its partial filter "

@@ -53,7 +53,8 @@ public final class BroadcastMonitor {
                     () -> target.whyBroadcast().orElseThrow()
                             + Targeter.suggestGlobalIndex(routing, filter)
                                     .map(key -> ", or run createIndex(" + key.toJson()
-                                            + ", {storageEngine: {ostraka: {global: true}}})")
+                                            + ", {storageEngine: {ostraka: {global: true}}}). "
+                                            + Targeter.GLOBAL_INDEX_COST)
                                     .orElse(""),
                     operation);
         }

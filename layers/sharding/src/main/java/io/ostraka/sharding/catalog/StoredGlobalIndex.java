@@ -123,7 +123,8 @@ public record StoredGlobalIndex(BsonDocument document) {
                         RawDocument.of(index.spec()),
                         index.entries(),
                         index.state() == State.READY,
-                        index.state() != State.PREPARING))
+                        index.state() != State.PREPARING,
+                        index.zone()))
                 .toList();
     }
 

@@ -268,6 +268,7 @@ class GlobalIndexTest {
     void aValueIsUniqueAndItsLookupIsTargeted() {
         fill(30);
         assertThat(plan("{email: 15}")).containsEntry("suggestedGlobalIndex", new Document("email", 1));
+        assertThat(plan("{email: 15}").getString("globalIndexCost")).contains("zones");
         assertThat(create(EMAIL)).containsEntry("numIndexesBefore", 2).containsEntry("numIndexesAfter", 3);
         assertThat(users.listIndexes().into(new ArrayList<>()).getLast()).containsEntry("global", true);
         Document reply =
@@ -481,6 +482,7 @@ class GlobalIndexTest {
         fill(30);
         admin.run("{addShardToZone: 'shard2', zone: 'globalEntries'}");
         create("{key: {_id: 1}, name: '_id_1', global: {zone: 'globalEntries'}}");
+        assertThat(users.listIndexes().first()).containsEntry("global", new Document("zone", "globalEntries"));
         assertThat(admin.owners(entryCollections().getFirst())).containsExactly("shard2");
         assertDuplicate(() -> users.insertOne(user(15, 1, 1)));
         assertThat(shardsOf("{_id: 15}")).containsExactly("shard1");

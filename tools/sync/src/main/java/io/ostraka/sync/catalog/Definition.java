@@ -2,10 +2,14 @@ package io.ostraka.sync.catalog;
 
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.strings;
+import static io.ostraka.sync.client.Bsons.text;
 
 import com.mongodb.MongoNamespace;
 import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,6 +42,24 @@ public record Definition(String namespace, BsonDocument options, List<BsonDocume
 
     public boolean expires() {
         return options.containsKey(Indexes.TTL) || indexes.stream().anyMatch(index -> index.containsKey(Indexes.TTL));
+    }
+
+    /** Returns the zones of its ranges and of its global indexes. */
+    public List<String> zoneNames() {
+        Stream<BsonDocument> ofIndexes =
+                indexes.stream().filter(index -> index.isDocument("global")).map(index -> index.getDocument("global"));
+        return Stream.concat(placement.zones().stream(), ofIndexes)
+                .map(holder -> text(holder, "zone"))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns those of its zones that no shard of a deployment has. */
+    public List<String> missingZones(Endpoint side) {
+        return zoneNames().stream()
+                .filter(zone -> side.shards().stream()
+                        .noneMatch(shard -> strings(shard, "tags").contains(zone)))
+                .toList();
     }
 
     /** Returns the definition for the following side, which must not delete documents by itself. */

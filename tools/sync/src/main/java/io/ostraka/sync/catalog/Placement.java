@@ -3,10 +3,8 @@ package io.ostraka.sync.catalog;
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.documents;
 import static io.ostraka.sync.client.Bsons.flag;
-import static io.ostraka.sync.client.Bsons.strings;
 import static io.ostraka.sync.client.Bsons.text;
 
-import io.ostraka.sync.client.Endpoint;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -27,16 +25,6 @@ public record Placement(BsonDocument fields) {
     /** Returns the zone ranges, each with {@code zone}, {@code min} and {@code max}. */
     public List<BsonDocument> zones() {
         return documents(fields, "zones");
-    }
-
-    /** Returns the names of the zones that no shard of a deployment has. */
-    public List<String> missingZones(Endpoint side) {
-        return zones().stream()
-                .map(zone -> text(zone, "zone"))
-                .distinct()
-                .filter(zone -> side.shards().stream()
-                        .noneMatch(shard -> strings(shard, "tags").contains(zone)))
-                .toList();
     }
 
     /** Returns the collection that this one is colocated with, or the empty string. */

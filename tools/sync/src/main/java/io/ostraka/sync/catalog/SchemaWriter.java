@@ -82,7 +82,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
     /** Replaces the present zone ranges. */
     public void setZones(Definition wanted, List<BsonDocument> present) {
         List<BsonDocument> zones = wanted.placement().zones();
-        wanted.placement().missingZones(target).stream().findFirst().ifPresent(zone -> {
+        wanted.missingZones(target).stream().findFirst().ifPresent(zone -> {
             throw new SyncException(
                     wanted.namespace() + " uses the zone '" + zone
                             + "', which no shard of the following side has. Run sh.addShardToZone() there, and repeat the command.");

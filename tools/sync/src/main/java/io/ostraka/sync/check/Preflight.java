@@ -74,6 +74,10 @@ public record Preflight(Sides sides, Findings findings) {
         scope.plan().forEach((namespace, placement) -> {
             if (!wanted.containsKey(namespace)) {
                 findings.error("The plan names " + namespace + ", which is not among the selected collections.");
+            } else if (replacesZones(namespace, placement)) {
+                findings.warning(
+                        "The plan replaces the zone ranges of " + namespace
+                                + ", so its documents can leave their zones. To keep them, remove the collection from the plan.");
             }
             if (placement.isSharded() && !sides.target().isSharded()) {
                 findings.error("The plan shards " + namespace + ", but the target is a replica set.");
@@ -85,6 +89,13 @@ public record Preflight(Sides sides, Findings findings) {
         if (sides.source().isSharded() && !sides.target().isSharded()) {
             findings.warning("The target is a replica set, so shard keys and zones are not copied.");
         }
+    }
+
+    private boolean replacesZones(String namespace, Placement planned) {
+        return Catalog.find(sides.source(), namespace)
+                .filter(source ->
+                        !planned.zones().containsAll(source.placement().zones()))
+                .isPresent();
     }
 
     private void checkCollection(Definition wanted) {
@@ -103,8 +114,7 @@ public record Preflight(Sides sides, Findings findings) {
             findings.error("The zones of the time series " + namespace
                     + " cannot be copied to MongoDB. Give it a --plan without zones.");
         }
-        placement
-                .missingZones(sides.target())
+        wanted.missingZones(sides.target())
                 .forEach(zone -> findings.error(namespace + " uses the zone '" + zone
                         + "', which no shard of the target has. Run sh.addShardToZone() there."));
         strings(placement.fields(), "extensions")

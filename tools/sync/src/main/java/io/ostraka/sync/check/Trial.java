@@ -35,10 +35,9 @@ public final class Trial implements AutoCloseable {
     public void create(Definition wanted) {
         SchemaWriter schema = new SchemaWriter(endpoint, () -> {});
         try {
-            wanted.placement()
-                    .zones()
-                    .forEach(zone -> endpoint.admin(doc(
-                            "addShardToZone", text(endpoint.shards().getFirst(), "_id"), "zone", text(zone, "zone"))));
+            wanted.zoneNames()
+                    .forEach(zone -> endpoint.admin(
+                            doc("addShardToZone", text(endpoint.shards().getFirst(), "_id"), "zone", zone)));
             schema.create(wanted.suspended());
             schema.alter(schema.compare(wanted));
             schema.compare(wanted)

@@ -1,0 +1,46 @@
+package io.ostraka.acceptance.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.server.embedded.ClusterSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class SyncZonesTest {
+    @Test
+    void anIndexKeepsItsZoneAndAPlanThatDropsZonesIsReported(@TempDir Path directory) throws IOException {
+        try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(2));
+                Side target = new Side(1, ClusterSettings.DEFAULT.withShards(2))) {
+            source.admin("{addShardToZone: 'shard0', zone: 'EU'}");
+            source.admin("{shardCollection: 'shop.users', key: {k: 1}}");
+            source.admin("{updateZoneKeyRange: 'shop.users', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            source.run("""
+            {createIndexes: 'users', indexes: [{key: {e: 1, k: 1}, name: 'e', unique: true, global: {zone: 'EU'}},
+              {key: {n: 1, e: 1}, name: 'n', global: {zone: 'EU'}}]}""");
+            String plan = Files.writeString(
+                            directory.resolve("plan.json"),
+                            "{collections: [{namespace: 'shop.users', shard: true, key: {n: 1}, globalUniqueIndexes: true}]}")
+                    .toString();
+
+            assertThat(source.start("check", target, "--plan", plan, "--trial-port", "" + Side.port(2))
+                            .exitsWith(1))
+                    .contains("shop.users uses the zone 'EU'", "The plan replaces the zone ranges of shop.users")
+                    .doesNotContain("Ostraka rejects");
+
+            target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
+            try (SyncProcess sync = source.start("", target, "--plan", plan)) {
+                sync.awaitFollowing();
+            }
+            assertThat(target.collection("users").listIndexes())
+                    .filteredOn(index -> new Document("zone", "EU").equals(index.get("global")))
+                    .extracting(index -> index.get("name"))
+                    .containsExactlyInAnyOrder("e", "n");
+        }
+    }
+}
