@@ -30,6 +30,10 @@ final class ClusterFence {
     private static final Set<String> UNVERSIONED_READS =
             Set.of("backupCheckpoint", "backupLease", "dbStats", "listDatabases");
 
+    /** The commands that any member runs for a client, but that a router means for the primary. */
+    private static final Set<String> FOR_PRIMARY =
+            Set.of("fsync", "killAllSessions", "killAllSessionsByPattern", "killOp", "killSessions");
+
     private static final Set<String> BETWEEN_MEMBERS = Set.of(
             MemberRequests.RaftRequest.NAME,
             MemberRequests.JoinSetRequest.NAME,
@@ -86,6 +90,9 @@ final class ClusterFence {
                 || operation.options().databaseVersion().isPresent()
                 || (kind == MemberProcess.Kind.SHARD && UNVERSIONED_READS.contains(command));
         checkAddressee(operation);
+        if (FOR_PRIMARY.contains(command) && set.group().leadership().isEmpty()) {
+            throw set.notPrimary();
+        }
         if (routed && kind != MemberProcess.Kind.CONFIG && !hasShardIdentity.getAsBoolean()) {
             if (set.group().leadership().isEmpty()) {
                 throw set.notPrimary();

@@ -13,7 +13,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,16 @@ class AdmissionTest {
         ReentrantLock lock = new ReentrantLock();
         operation(FIND, AMPLE_MILLIS).awaitLock(lock, 0);
         assertAdmitsDuring(operation -> operation.awaitLock(lock, Long.MAX_VALUE), lock::unlock);
+    }
+
+    @Test
+    void aKillEndsAWaitForALock() {
+        Lock lock = new StampedLock().asWriteLock();
+        Operation operation = operation(FIND, AMPLE_MILLIS);
+        operation.awaitLock(lock, 0);
+        operation.kill(ErrorCode.INTERRUPTED.because("killed"));
+        assertThatThrownBy(() -> operation.awaitLock(lock, Long.MAX_VALUE)).hasMessage("killed");
+        assertThat(operation.deadline().hasPassed()).isFalse();
     }
 
     @Test

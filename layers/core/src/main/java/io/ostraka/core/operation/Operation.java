@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.RunPermits;
 import java.time.Duration;
 import java.util.List;
@@ -204,6 +205,8 @@ public final class Operation {
 
     /** The comment with which shard key analysis marks its reads. */
     public static final String ANALYSIS_COMMENT = "ostraka.analysis";
+
+    private static final long KILL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final long id;
     private final Client client;
@@ -520,13 +523,13 @@ public final class Operation {
     }
 
     /**
-     * Acquires a lock that is held across remote calls. The deadline ends the wait, but a kill does not. Throws
+     * Acquires a lock that is held across remote calls. The deadline or a kill ends the wait. Throws
      * ExceededTimeLimit after the timeout.
      */
     public void awaitLock(Lock lock, long nanosAtMost) {
         RunPermits.beginWait();
         try {
-            if (!lock.tryLock(Math.min(nanosAtMost, deadline.nanosLeft()), TimeUnit.NANOSECONDS)) {
+            if (!tryLock(lock, Math.min(nanosAtMost, deadline.nanosLeft()))) {
                 checkAlive();
                 throw EXCEEDED_TIME_LIMIT.because(
                         "Timed out after %d seconds waiting for a concurrent request to another server. Retry the operation.",
@@ -538,6 +541,18 @@ public final class Operation {
         } finally {
             RunPermits.endWait();
         }
+    }
+
+    private boolean tryLock(Lock lock, long nanos) throws InterruptedException {
+        // Waking on a real timer would make a simulation run differ from its replay.
+        long interval = deadline.clock().equals(Clock.SYSTEM) ? KILL_CHECK_NANOS : nanos;
+        for (long left = nanos; !lock.tryLock(Math.min(left, interval), TimeUnit.NANOSECONDS); left -= interval) {
+            if (left <= interval) {
+                return false;
+            }
+            checkNotCanceled();
+        }
+        return true;
     }
 
     /**

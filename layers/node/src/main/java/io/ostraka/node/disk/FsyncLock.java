@@ -25,6 +25,9 @@ public final class FsyncLock {
     private final Supplier<Optional<FsyncLock>> local;
     private final ReentrantLock changing = new ReentrantLock();
 
+    /** How many of the locks were taken through a router. Guarded by {@link #changing}. */
+    private long routerLocks;
+
     /** {@code local} supplies the lock of the separate store of the database {@code local}. */
     public FsyncLock(StoreFiles files, ReplicaSet set, WriteGate gate, Supplier<Optional<FsyncLock>> local) {
         this.files = files;
@@ -54,6 +57,9 @@ public final class FsyncLock {
                     throw e;
                 }
             }
+            if (operation.client().ofCluster()) {
+                routerLocks++;
+            }
             return count;
         } finally {
             changing.unlock();
@@ -78,15 +84,24 @@ public final class FsyncLock {
         set.raft().ifPresent(raft -> raft.files().setLocked(false));
     }
 
-    /** Returns the remaining lock count. Throws IllegalOperation if the member is not locked. */
-    public long unlock() {
+    /**
+     * Returns the remaining lock count. Throws IllegalOperation if the member is not locked. On a secondary, a router
+     * releases only a lock that a router took.
+     */
+    public long unlock(Operation operation) {
         changing.lock();
         try {
+            boolean routed = operation.client().ofCluster();
+            if (routed && routerLocks == 0 && set.group().leadership().isEmpty()) {
+                throw set.notPrimary();
+            }
             if (gate.locks() == 1) {
-                local.get().ifPresent(FsyncLock::unlock);
+                local.get().ifPresent(store -> store.unlock(operation));
                 resume();
             }
-            return gate.unlock();
+            long left = gate.unlock();
+            routerLocks = Math.clamp(routed ? routerLocks - 1 : routerLocks, 0, left);
+            return left;
         } finally {
             changing.unlock();
         }

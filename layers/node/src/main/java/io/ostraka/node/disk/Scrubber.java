@@ -56,6 +56,7 @@ public final class Scrubber {
     private final AtomicLong verifiedBytes = new AtomicLong();
     private final AtomicLong passes = new AtomicLong();
     private volatile long bytesPerSecond = DEFAULT_MEGABYTES_PER_SECOND << 20;
+    private volatile Optional<Scrubber> local = Optional.empty();
     private long debtBytes = MIN_PASS_BYTES;
     private long passBytes;
 
@@ -67,8 +68,15 @@ public final class Scrubber {
     }
 
     /** Sets the rate; 0 stops scrubbing. */
-    public void setMegabytesPerSecond(long megabytes) {
+    public synchronized void setMegabytesPerSecond(long megabytes) {
         bytesPerSecond = megabytes << 20;
+        local.ifPresent(other -> other.setMegabytesPerSecond(megabytes));
+    }
+
+    /** Applies this rate to the separate store of the database {@code local}, and reports its damage too. */
+    public synchronized void include(Scrubber ofLocal) {
+        local = Optional.of(ofLocal);
+        ofLocal.setMegabytesPerSecond(bytesPerSecond >> 20);
     }
 
     /** Does one second's share of the work. */
@@ -137,12 +145,14 @@ public final class Scrubber {
 
     /** Returns {@code serverStatus().scrub}. */
     public BsonDocument status() {
+        List<Path> all = new ArrayList<>(damaged);
+        local.ifPresent(other -> all.addAll(other.damaged));
         return new BsonDocument("passes", new BsonInt64(passes.get()))
                 .append("verifiedBytes", new BsonInt64(verifiedBytes.get()))
-                .append("damagedFileCount", new BsonInt32(damaged.size()))
+                .append("damagedFileCount", new BsonInt32(all.size()))
                 .append(
                         "damagedFiles",
-                        new BsonArray(damaged.stream()
+                        new BsonArray(all.stream()
                                 .sorted()
                                 .limit(MAX_LISTED_FILES)
                                 .map(file -> new BsonString(file.toString()))

@@ -465,6 +465,7 @@ public final class Member implements AutoCloseable {
                                 folder.stamp().memberId()),
                         Optional.of(this));
                 views.shown().values().forEach(local.views::show); // listed there, and read here
+                scrubber().include(local.scrubber());
             }
             return local;
         }

@@ -213,6 +213,13 @@ final class ForcedReconfiguration {
 
     private BsonDocument recover() {
         KnownSet next = identify();
+        for (MemberProbe member : running.values()) {
+            if (member.isLocked()) {
+                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Cannot force a configuration while %s is locked by fsyncLock. Run db.fsyncUnlock() there first.",
+                        member.host());
+            }
+        }
         MemberProbe newest = running.values().stream()
                 .max(((Comparator<MemberProbe>) MemberProbe::compareLog)
                         .thenComparing(this::isElectable)

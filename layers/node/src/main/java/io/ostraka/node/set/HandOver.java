@@ -105,7 +105,7 @@ public final class HandOver {
         }
         RaftGroup raft = set.raft().orElseThrow(ReplicaSet::notInitialized);
         if (raft.isFrozen() || set.self().filter(SetConfig.Member::isElectable).isEmpty()) {
-            throw electionFailed("this member is frozen, has priority 0 or has a full disk");
+            throw electionFailed("this member is frozen or locked, has priority 0 or has a full disk");
         }
         Optional<String> primary = findPrimary(operation);
         if (primary.isEmpty()) {

@@ -74,7 +74,7 @@ public final class MemberDisks {
                 }
                 if (status.isPresent() && BsonBoolean.TRUE.equals(status.get().get(FULL_FIELD))) {
                     full.add(member.host());
-                } else if (status.isPresent()) {
+                } else if (status.isPresent() && new MemberProbe(member.host(), status.get()).acknowledgesWrites()) {
                     long bytes = status.get()
                             .getInt64(CAPACITY_FIELD, new BsonInt64(Long.MAX_VALUE))
                             .getValue();

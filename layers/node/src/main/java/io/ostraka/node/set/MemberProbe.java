@@ -71,6 +71,7 @@ record MemberProbe(String host, BsonDocument status) {
                         MemberDisks.CAPACITY_FIELD,
                         new BsonInt64(parts.reserve().capacityBytes()))
                 .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
+                .append("locked", BsonBoolean.valueOf(parts.engine().files().isFrozen()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
                 .append(SupersededGroups.FIELD, set.superseded().all())
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))
@@ -106,6 +107,16 @@ record MemberProbe(String host, BsonDocument status) {
 
     MemberState state() {
         return MemberState.of(status.getInt32("state").getValue());
+    }
+
+    /** Whether the member is locked by {@code fsyncLock}. Earlier releases do not report it. */
+    boolean isLocked() {
+        return BsonBoolean.TRUE.equals(status.get("locked"));
+    }
+
+    /** Whether the member can count towards a write's majority, given disk space. */
+    boolean acknowledgesWrites() {
+        return !isLocked() && (state() == MemberState.SECONDARY || state() == MemberState.RECOVERING);
     }
 
     boolean isFree() {

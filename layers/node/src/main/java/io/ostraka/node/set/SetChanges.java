@@ -403,6 +403,7 @@ public final class SetChanges {
                     .orElse(false);
             if (there) {
                 if (set.hasEnded()) {
+                    set.parts().engine().files().checkNotFrozen("rejoin the replica set");
                     set.group().current().close();
                     set.group().become(RaftGroup.reopen(ReplicaSet.settings(set.parts(), set.calls()), incarnation));
                 }
@@ -415,6 +416,7 @@ public final class SetChanges {
                         set.parts().name(), name);
             }
             promise.check(leader);
+            set.parts().engine().files().checkNotFrozen("rejoin the replica set");
             set.superseded().discardLog();
             set.group()
                     .become(RaftGroup.create(

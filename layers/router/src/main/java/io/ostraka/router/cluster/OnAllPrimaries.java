@@ -8,21 +8,15 @@ import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
-import java.util.ArrayList;
 import java.util.List;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What is done on the primary of every shard, and of the config servers.
@@ -32,25 +26,21 @@ import org.slf4j.LoggerFactory;
  * { fsyncUnlock: 1 }         →  { all: { shard: reply, … } }
  * { appendOplogNote: 1, data: { … } }  →  { all: { shard: reply, … } }
  * </pre>
- *
- * Where one cannot be locked none stays locked.
  */
 final class OnAllPrimaries {
-    private static final Logger LOG = LoggerFactory.getLogger(OnAllPrimaries.class);
-    private static final BsonDocument UNLOCK = new BsonDocument("fsyncUnlock", new BsonInt32(1));
-
     private final ClusterServices services;
+    private final ClusterFsyncLock lock;
 
     OnAllPrimaries(ClusterServices services) {
         this.services = services;
+        lock = new ClusterFsyncLock(services);
     }
 
     List<Command<?>> all() {
         return List.of(
                 AdminSpecs.SET_FEATURE_COMPATIBILITY_VERSION.handle(this::upgradeFormat),
                 AdminSpecs.FSYNC.handle(this::fsync),
-                AdminSpecs.FSYNC_UNLOCK.handle(
-                        (_, operation) -> new BsonDocument("all", everywhere(UNLOCK, false, operation))),
+                AdminSpecs.FSYNC_UNLOCK.handle((_, operation) -> new BsonDocument("all", lock.unlock(operation))),
                 ReplicationSpecs.APPEND_OPLOG_NOTE.handle(this::note));
     }
 
@@ -60,7 +50,7 @@ final class OnAllPrimaries {
                 new BsonString(FeatureCompatibilityRequest.parse(fields).version());
         try {
             BsonDocument unused =
-                    everywhere(new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, version), false, operation);
+                    everywhere(new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, version), operation);
             return new BsonDocument();
         } catch (CommandException e) {
             throw e.code() == ErrorCode.COMMAND_NOT_FOUND
@@ -73,44 +63,24 @@ final class OnAllPrimaries {
     private BsonDocument note(Fields fields, Operation operation) {
         BsonDocument command = new BsonDocument("appendOplogNote", new BsonInt32(1))
                 .append("data", fields.requiredDocument("data").toBson());
-        return new BsonDocument("all", everywhere(command, false, operation));
+        return new BsonDocument("all", everywhere(command, operation));
     }
 
     private BsonDocument fsync(Fields fields, Operation operation) {
-        boolean lock = fields.bool("lock", false);
-        BsonDocument command = new BsonDocument("fsync", new BsonInt32(1)).append("lock", BsonBoolean.valueOf(lock));
-        fields.wholeNumber("fsyncLockAcquisitionTimeoutMillis")
-                .ifPresent(millis -> command.append("fsyncLockAcquisitionTimeoutMillis", new BsonInt64(millis)));
-        BsonDocument replies = everywhere(command, lock, operation);
+        long timeoutMillis =
+                fields.wholeNumber(ClusterFsyncLock.TIMEOUT_FIELD, ClusterFsyncLock.DEFAULT_TIMEOUT_MILLIS);
+        BsonDocument replies = fields.bool("lock", false)
+                ? lock.lock(timeoutMillis, operation)
+                : everywhere(new BsonDocument("fsync", new BsonInt32(1)), operation);
         return new BsonDocument("numFiles", new BsonInt32(replies.size())).append("all", replies);
     }
 
-    /** @param locks whether those that have done it are unlocked again where another has not */
-    private BsonDocument everywhere(BsonDocument command, boolean locks, Operation operation) {
+    private BsonDocument everywhere(BsonDocument command, Operation operation) {
         BsonDocument replies = new BsonDocument();
-        List<ShardId> done = new ArrayList<>();
-        CommandException failure = null;
         for (ShardAnswer answer : ask(withoutConfig(operation), command, operation)) {
-            switch (answer) {
-                case ShardAnswer.Done reply -> {
-                    done.add(reply.shard());
-                    replies.append(reply.shard().name(), reply.reply().toBson());
-                }
-                case ShardAnswer.Failed failed -> failure = failed.error();
-            }
+            replies.append(answer.shard().name(), answer.replyOrThrow().toBson());
         }
-        try {
-            if (failure != null) {
-                throw failure;
-            }
-            replies.append("config", services.config().order(command, operation));
-            return replies;
-        } catch (CommandException failed) {
-            if (locks) {
-                ask(done, UNLOCK, operation).forEach(OnAllPrimaries::noteFailure);
-            }
-            throw failed;
-        }
+        return replies.append("config", services.config().order(command, operation));
     }
 
     /** The config servers come last, and once, also if they are a shard. */
@@ -129,16 +99,5 @@ final class OnAllPrimaries {
                                 .map(shard -> ShardRequest.order(shard, body))
                                 .toList(),
                         operation);
-    }
-
-    private static void noteFailure(ShardAnswer answer) {
-        if (answer instanceof ShardAnswer.Failed(var shard, var error)) {
-            LogEvent.log(
-                    LOG.atWarn(),
-                    20_000_033,
-                    "{shard} stays locked until fsyncUnlock: {reason}",
-                    shard.name(),
-                    error.getMessage());
-        }
     }
 }

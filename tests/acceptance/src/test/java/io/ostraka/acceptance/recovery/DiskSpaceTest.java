@@ -5,6 +5,7 @@ import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -28,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,12 +153,36 @@ class DiskSpaceTest {
     }
 
     @Test
+    @Tag("long")
+    void aLockedMemberDoesNotCountAsHavingSpace() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+        data(nodes.getFirst().client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        nodes.get(1).admin().run("{fsync: 1, lock: true}");
+        nodes.getLast().admin().run(FULL);
+        assertThatThrownBy(() -> Awaiting.await(() -> !data(nodes.getFirst().client())
+                        .insertOne(new Document())
+                        .wasAcknowledged()))
+                .hasMessageContainingAll(OUT_OF_SPACE, nodes.getLast().address());
+    }
+
+    @Test
     void theScrubNamesADamagedTable() throws IOException {
+        assertScrubFindsDamage("d", "db");
+    }
+
+    @Test
+    @Tag("long")
+    void theScrubNamesADamagedTableOfTheLocalDatabase() throws IOException {
+        assertScrubFindsDamage("local", "local/db");
+    }
+
+    private void assertScrubFindsDamage(String database, String directory) throws IOException {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
-        data(node.client()).insertMany(documents(0, 100, 5_000));
-        node.admin().run("{fsync: 1}");
+        node.client().getDatabase(database).getCollection("c").insertMany(documents(0, 100, 5_000));
+        node.admin().run("{fsync: 1, lock: true}"); // Flushes both stores.
+        node.admin().run("{fsyncUnlock: 1}");
         Path table = Collections.max(
-                Directories.list(node.directory().resolve("db"), ".*sst"),
+                Directories.list(node.directory().resolve(directory), ".*sst"),
                 Comparator.comparingLong(file -> file.toFile().length()));
         try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(8), file.size() / 2);

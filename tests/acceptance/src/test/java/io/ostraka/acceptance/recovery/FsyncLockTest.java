@@ -77,6 +77,25 @@ class FsyncLockTest {
         insertAndAwait(primary, demoted);
     }
 
+    @Test
+    @Tag("long")
+    void aForcedReconfigurationDoesNotResyncALockedSurvivor() throws IOException {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+        Node primary = nodes.getFirst();
+        Node survivor = nodes.getLast();
+        setLastMemberVotes(nodes, 2, 0);
+        insertAndAwait(primary, survivor);
+        survivor.admin().run("{fsync: 1, lock: true}");
+        Map<Path, Integer> locked = LocalMembers.hashes(survivor.directory());
+        nodes.get(1).close();
+        assertThatThrownBy(() -> MemberReplacementTest.force(primary, List.of(primary, survivor)))
+                .hasMessageContainingAll("fsyncUnlock", survivor.address());
+        assertThat(LocalMembers.hashes(survivor.directory())).isEqualTo(locked);
+        survivor.admin().run("{fsyncUnlock: 1}");
+        MemberReplacementTest.force(primary, List.of(primary, survivor));
+        insertAndAwait(primary, survivor);
+    }
+
     private static void setLastMemberVotes(List<Node> nodes, int version, int votes) {
         Document config =
                 ReplicaSets.config(version, nodes.stream().map(Node::address).toArray(String[]::new));

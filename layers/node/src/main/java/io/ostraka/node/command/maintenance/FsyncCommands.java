@@ -42,7 +42,7 @@ public final class FsyncCommands {
     public List<Command<?>> all() {
         return List.of(
                 AdminSpecs.FSYNC.withParser(FsyncCommands::parse).handle(this::fsync),
-                AdminSpecs.FSYNC_UNLOCK.withParser(_ -> 1).handle((_, _) -> unlock()));
+                AdminSpecs.FSYNC_UNLOCK.withParser(_ -> 1).handle((_, operation) -> unlock(operation)));
     }
 
     private static Fsync parse(Fields fields) {
@@ -64,8 +64,8 @@ public final class FsyncCommands {
     }
 
     /** Unlocks, or throws IllegalOperation if not locked. */
-    private BsonDocument unlock() {
-        long left = lock.unlock();
+    private BsonDocument unlock(Operation operation) {
+        long left = lock.unlock(operation);
         return new BsonDocument("info", new BsonString("fsyncUnlock completed"))
                 .append("lockCount", new BsonInt64(left));
     }
