@@ -20,7 +20,6 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RulesOfCluster;
@@ -214,8 +213,7 @@ final class RouterCommands {
                 .put("sort", new BsonDocument("min", new BsonInt32(1)))
                 .put("limit", CHUNKS_SHOWN)
                 .build();
-        ShardCursor cursor = new ShardCursor(
-                ShardId.CONFIG, services.config().set(), services.config().run("config", find, true, operation));
+        ShardCursor cursor = ShardCursor.onConfig(services.config(), "config", find, operation);
         BsonArray chunks = new BsonArray();
         AtomicLong bytes = new AtomicLong();
         cursor.forEach(operation, row -> {

@@ -8,13 +8,9 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.spec.CrudSpecs;
-import io.ostraka.command.transaction.RouterTimestamp;
-import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
@@ -35,7 +31,6 @@ import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ReadForWrite;
-import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
@@ -317,49 +312,6 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     /** The shards' documents, and what is left to do with them here. */
     private record Half(MergedCursor shards, Pipeline rest, Collation collation, Optional<BsonTimestamp> snapshot) {}
 
-    /** What runs here needs to know how strings compare; of what is not tracked only its shard knows. */
-    private Collation collation(Routing routing, Sent sent, Pipeline pipeline, Operation operation) {
-        boolean unknown = sent.collation().isEmpty()
-                && routing.table().isEmpty()
-                && !routing.isNowhere()
-                && pipeline.readsOthers();
-        if (!unknown) {
-            return routing.collation(sent.collation());
-        }
-        services.gather().times().checkReadConcern(operation); // The shard trusts the snapshot time.
-        RawDocument named = new RawBuilder()
-                .put("listCollections", 1)
-                .openDocument("filter")
-                .put("name", routing.namespace().collection())
-                .close()
-                .build();
-        // On its own: within a transaction, collections cannot be listed.
-        String database = routing.namespace().database();
-        Operation listing =
-                operation.part("listCollections", named, operation.options().ofRead(database));
-        OpenOnShards.Opened opened = opener.open(
-                database,
-                Set.of(routing.primary()),
-                _ -> new RawBuilder()
-                        .elements(SnapshotTime.of(operation)
-                                .map(time -> RouterTimestamp.SNAPSHOT.addTo(named, time))
-                                .orElse(named))
-                        .put("databaseVersion", routing.database().orElseThrow().version())
-                        .build(),
-                false,
-                listing);
-        List<Collation> found = new ArrayList<>();
-        opened.cursors().getFirst().forEach(listing, row -> {
-            RawCursor rules = FieldPath.of("options.collation").find(row);
-            found.add(rules == null ? Collation.SIMPLE : Collation.of(Optional.of(rules.document())));
-        });
-        if (found.isEmpty() && !ReadTimes.readsPrimary(operation)) {
-            // The documents can come from another secondary, which already has the collection.
-            return collation(routing, sent, pipeline, operation.onPrimary());
-        }
-        return found.isEmpty() ? Collation.SIMPLE : found.getFirst();
-    }
-
     private Half open(
             String database,
             Sent command,
@@ -370,13 +322,16 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         Target target = new GlobalIndexLookup(services, routing, operation)
                 .forRead(pipeline.pushdown().filter(), command.collation(), snapshot);
         Sent sent = snapshot.or(target::snapshot).map(command::at).orElse(command);
-        Collation collation = collation(routing, sent, pipeline, operation);
+        SourceCollation collation = new SourceCollation(services, opener, routing, sent, pipeline, operation);
 
         if (target.shards().size() <= 1 && !pipeline.readsOthers()) {
             MergedCursor cursor = openWhole(sent, routing, target.shards(), operation);
             // Without any shard there are no documents, but a pipeline such as $count may answer all the same.
             return new Half(
-                    cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation, snapshot);
+                    cursor,
+                    target.shards().isEmpty() ? pipeline : new Pipeline(List.of()),
+                    collation.expected(),
+                    snapshot);
         }
         Function<Pipeline.Split, Half> onShards =
                 split -> openSplit(database, sent, snapshot, split, routing, target, collation, operation);
@@ -398,11 +353,12 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             Pipeline.Split split,
             Routing routing,
             Target target,
-            Collation collation,
+            SourceCollation source,
             Operation operation) {
         OpenOnShards.Opened opened =
                 opener.open(database, target.shards(), shard -> sent.half(split, routing, shard), false, operation);
         services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, target.shards());
+        Collation collation = source.of(opened.cursors());
         if (split.shards().readsOthers()) {
             opened.cursors()
                     .forEach(cursor -> cursor.reassembleWith(new DocumentFragments(services.context(operation))));

@@ -11,7 +11,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.analysis.KeySummary;
 import io.ostraka.query.analysis.ShardKeyAnalyzer;
@@ -120,10 +119,7 @@ public final class AnalyzerOnCluster {
         RawBuilder find = new RawBuilder().put("find", "sampledQueries");
         namespace.ifPresent(
                 name -> find.openDocument("filter").put("ns", name.toString()).close());
-        ShardCursor cursor = new ShardCursor(
-                ShardId.CONFIG,
-                services.config().set(),
-                services.config().run("config", find.build(), true, operation));
+        ShardCursor cursor = ShardCursor.onConfig(services.config(), "config", find.build(), operation);
         try {
             List<RawDocument> samples = new ArrayList<>();
             cursor.forEach(operation, samples::add);

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
@@ -46,7 +45,8 @@ final class ConfigPassage {
 
     /** Passes a command on that opens a cursor; the client gets one of this router's. */
     RawDocument open(Operation operation, String namespace, int firstBatch, boolean single) {
-        ShardCursor cursor = new ShardCursor(ShardId.CONFIG, services.config().set(), run(operation, true));
+        ShardCursor cursor = ShardCursor.onConfig(
+                services.config(), operation.database(), Forward.of(operation).build(), operation);
         return services.cursors()
                 .open(
                         new MergedCursor(

@@ -19,7 +19,6 @@ import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StreamCursor;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -107,8 +106,7 @@ final class ListCommands {
                 Forward.without(operation.request(), Set.of("filter", "cursor")).build();
         List<RawDocument> rows = new ArrayList<>();
         if (ConfigPassage.concerns(database)) {
-            ReplicaSetClient servers = services.config().set();
-            new ShardCursor(ShardId.CONFIG, servers, servers.run(database, command, Map.of(), true, operation))
+            ShardCursor.onConfig(services.config(), database, command, operation)
                     .forEach(operation, rows::add);
         } else {
             rows.addAll(list(database, command, RawDocument.EMPTY, operation));

@@ -16,6 +16,7 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.DatabaseContents;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -153,9 +154,10 @@ final class ListedCollections {
 
     private ShardCursor openOnPrimary(Routing routing, ShardId shard, RawBuilder command, Operation operation) {
         ShardRequest request = new ShardRequest(shard, command.build(), Map.of(), /* repeatable= */ true);
-        RawDocument reply = services.gather()
-                .replies(routing.namespace().database(), List.of(request), operation)
-                .getFirst();
+        MemberReply reply = services.gather()
+                .ask(routing.namespace().database(), List.of(request), operation)
+                .getFirst()
+                .memberReplyOrThrow();
         return new ShardCursor(shard, services.shards().get(shard, operation), reply);
     }
 

@@ -7,7 +7,6 @@ import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.QueryTime;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.query.run.QueryLimits;
@@ -62,7 +61,7 @@ public record ClusterServices(
     /** All documents of a collection that the config servers keep, as they are now. */
     public List<BsonDocument> ofConfig(String collection, Operation operation) {
         RawDocument find = new RawBuilder().put("find", collection).build();
-        ShardCursor cursor = new ShardCursor(ShardId.CONFIG, config.set(), config.run("config", find, true, operation));
+        ShardCursor cursor = ShardCursor.onConfig(config, "config", find, operation);
         List<BsonDocument> rows = new ArrayList<>();
         cursor.forEach(operation, row -> rows.add(row.toBson()));
         return rows;

@@ -207,7 +207,7 @@ public final class MergedCursor implements OpenCursor {
     }
 
     /** Ends cursors that will not be read. */
-    static void close(List<ShardCursor> cursors, Threads threads, Clock clock) {
+    public static void close(List<ShardCursor> cursors, Threads threads, Clock clock) {
         for (ShardCursor cursor : cursors) {
             if (cursor.isOpen()) {
                 threads.aside("closing a cursor on " + cursor.shard(), () -> cursor.close(clock));

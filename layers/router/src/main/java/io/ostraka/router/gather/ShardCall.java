@@ -10,6 +10,7 @@ import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.client.StartedCommand;
 import io.ostraka.wire.replicaset.ReadRouting;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -86,16 +87,16 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
 
     private ShardAnswer run(ReplicaSetClient shard) {
         if (!request.read()) {
-            return fromPrimary(
-                    shard.run(database, request.command(), request.sequences(), request.repeatable(), operation));
+            return fromPrimary(shard.runOnPrimary(
+                    database, request.command(), request.sequences(), request.repeatable(), operation));
         }
-        ReplicaSetClient.ReadReply read = shard.read(
+        MemberReply read = shard.read(
                 database,
                 request.command(),
                 request.sequences(),
                 readRouting,
                 isConfigMetadata() ? operation.onPrimary() : operation);
-        return new ShardAnswer.Done(request.shard(), read.host().map(shard::only), read.reply());
+        return new ShardAnswer.Done(request.shard(), read);
     }
 
     /** A read preference describes the shards' members. The config servers may have none of its tags. */
@@ -106,9 +107,9 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
                         && !shards.known(operation).contains(ShardId.CONFIG));
     }
 
-    private ShardAnswer fromPrimary(RawDocument reply) {
-        return new ShardAnswer.Done(
-                request.shard(), Optional.empty(), RetainedErrors.limitReply(reply, operation.memory()));
+    private ShardAnswer fromPrimary(MemberReply sent) {
+        RawDocument limited = RetainedErrors.limitReply(sent.reply(), operation.memory());
+        return new ShardAnswer.Done(request.shard(), new MemberReply(sent.host(), true, limited));
     }
 
     /** Cancels a request that was started but never called. */

@@ -10,7 +10,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.run.DocumentFragments;
+import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -31,6 +33,8 @@ public final class ShardCursor {
 
     private final ShardId shard;
     private final ReplicaSetClient set;
+    private final String host;
+    private final boolean needsPrimary;
     private final String database;
     private final String collection;
     private RawDocument opening;
@@ -41,17 +45,38 @@ public final class ShardCursor {
     private volatile long bufferedBytes;
     private Optional<RawDocument> resumeToken = Optional.empty();
 
-    /** @param reply of the command that opened it: {@code {cursor: {firstBatch, id, ns}}} */
-    public ShardCursor(ShardId shard, ReplicaSetClient set, RawDocument reply) {
+    /** Takes over the cursor in a member's reply: {@code {cursor: {firstBatch, id, ns}}}. */
+    public ShardCursor(ShardId shard, ReplicaSetClient set, MemberReply opened) {
         this.shard = shard;
         this.set = set;
-        opening = reply;
-        RawDocument cursor = reply.find("cursor").document();
+        host = opened.host();
+        needsPrimary = opened.needsPrimary();
+        opening = opened.reply();
+        RawDocument cursor = opening.find("cursor").document();
         String namespace = cursor.find("ns").string();
         int dot = namespace.indexOf('.');
         database = namespace.substring(0, dot);
         collection = namespace.substring(dot + 1);
         take(cursor, "firstBatch");
+    }
+
+    /** Opens a cursor on the config server primary. */
+    public static ShardCursor onConfig(
+            ConfigServers config, String database, RawDocument command, Operation operation) {
+        return new ShardCursor(
+                ShardId.CONFIG, config.set(), config.set().runOnPrimary(database, command, Map.of(), true, operation));
+    }
+
+    /** Opens another cursor on this cursor's member, whether that is primary or not. */
+    public ShardCursor openOnSameMember(RawDocument command, Operation operation) {
+        RawDocument anyState = new RawBuilder()
+                .elements(command)
+                .openDocument("$readPreference")
+                .put("mode", "nearest")
+                .close()
+                .build();
+        return new ShardCursor(
+                shard, set, new MemberReply(host, false, set.runOn(host, database, anyState, operation)));
     }
 
     /** Declares that the shard runs a join and may send fragments. Call it before the first document is read. */
@@ -141,14 +166,20 @@ public final class ShardCursor {
         if (operation.isInTransaction()) {
             TransactionId.of(operation).addTo(getMore);
         }
-        RawDocument reply = set.run(database, getMore.build(), Map.of(), false, operation);
+        // A cursor survives a step-down on its member. A change stream reopens on the new primary; a transaction ends.
+        boolean followsPrimary = needsPrimary && (resumeToken.isPresent() || operation.isInTransaction());
+        RawDocument reply = followsPrimary
+                ? set.run(database, getMore.build(), Map.of(), false, operation)
+                : set.runOn(host, database, getMore.build(), operation);
         take(reply.find("cursor").document(), "nextBatch");
     }
 
     /** Lets the cursor's member come to a time. */
     public void reach(BsonTimestamp time, Operation operation) {
         RawDocument reach = new AdvanceTimeRequest(time).toRaw();
-        RawDocument unused = set.run("admin", reach, Map.of(), true, operation);
+        RawDocument unused = needsPrimary
+                ? set.run("admin", reach, Map.of(), true, operation)
+                : set.runOn(host, "admin", reach, operation);
     }
 
     /** Reads it to its end. */
@@ -175,7 +206,7 @@ public final class ShardCursor {
                 .build();
         id = 0;
         Operation operation = Operation.ofProcess("killCursors", database, Deadline.in(clock, CLOSES_MILLIS));
-        if (set.run(database, kill, Map.of(), true, operation).find("cursorsKilled") == null) {
+        if (set.runOn(host, database, kill, operation).find("cursorsKilled") == null) {
             throw new IllegalStateException("killCursors answers which were killed");
         }
     }

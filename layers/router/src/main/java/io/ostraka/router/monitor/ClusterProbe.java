@@ -112,10 +112,7 @@ final class ClusterProbe {
     List<BsonDocument> read(Document query) {
         Operation limited = limited(CONFIG_TIMEOUT_MILLIS);
         List<BsonDocument> documents = new ArrayList<>();
-        new ShardCursor(
-                        ShardId.CONFIG,
-                        services.config().set(),
-                        services.config().run("config", RawDocument.of(query.toBsonDocument()), true, limited))
+        ShardCursor.onConfig(services.config(), "config", RawDocument.of(query.toBsonDocument()), limited)
                 .forEach(limited, document -> documents.add(document.toBson()));
         return documents;
     }

@@ -4,9 +4,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.replicaset.ReplicaSetClient.ReadReply;
+import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,7 +60,7 @@ public final class HedgedReads {
     }
 
     /** Runs a read on both hosts. An error of the first ends it; an error of the second is ignored. */
-    ReadReply run(
+    MemberReply run(
             ClusterClient client,
             String first,
             String second,
@@ -69,7 +68,7 @@ public final class HedgedReads {
             RawDocument command,
             Operation operation) {
         hedged.increment();
-        CompletableFuture<ReadReply> winner = new CompletableFuture<>();
+        CompletableFuture<MemberReply> winner = new CompletableFuture<>();
         Operation requests = operation.cancellable();
         for (String host : List.of(first, second)) {
             boolean hedge = host.equals(second);
@@ -80,7 +79,7 @@ public final class HedgedReads {
             Thread.ofVirtual().name("hedged-read").start(() -> {
                 try {
                     RawDocument reply = client.run(host, database, command, request);
-                    if (!winner.complete(new ReadReply(Optional.of(host), reply))) {
+                    if (!winner.complete(new MemberReply(host, false, reply))) {
                         client.discard(host, reply);
                     }
                 } catch (RuntimeException | Error error) {
@@ -91,8 +90,8 @@ public final class HedgedReads {
             });
         }
         try {
-            ReadReply reply = operation.await(winner);
-            if (reply.host().orElseThrow().equals(second)) {
+            MemberReply reply = operation.await(winner);
+            if (reply.host().equals(second)) {
                 wonByHedge.increment();
             }
             return reply;

@@ -101,12 +101,7 @@ public final class ReplicaSetClient {
             Map<String, List<RawDocument>> sequences,
             boolean idempotent,
             Operation operation) {
-        return run(
-                database,
-                command,
-                sequences,
-                idempotent ? RetryPolicy.IDEMPOTENT : RetryPolicy.AT_MOST_ONCE,
-                operation);
+        return runOnPrimary(database, command, sequences, idempotent, operation).reply();
     }
 
     /** Runs a command on the primary and returns its reply. An error reply is thrown as a {@link CommandException}. */
@@ -116,6 +111,17 @@ public final class ReplicaSetClient {
             Map<String, List<RawDocument>> sequences,
             RetryPolicy policy,
             Operation operation) {
+        return run(database, command, sequences, policy, null, operation).reply();
+    }
+
+    /** Runs a client's command on the primary, and also returns which member that was. */
+    public MemberReply runOnPrimary(
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            boolean idempotent,
+            Operation operation) {
+        RetryPolicy policy = idempotent ? RetryPolicy.IDEMPOTENT : RetryPolicy.AT_MOST_ONCE;
         return run(database, command, sequences, policy, null, operation);
     }
 
@@ -130,13 +136,13 @@ public final class ReplicaSetClient {
     }
 
     /** Waits for a started command, and retries it on other members as {@link #run} would. */
-    public RawDocument finish(
+    public MemberReply finish(
             StartedCommand started, String database, RawDocument command, boolean idempotent, Operation operation) {
         RetryPolicy policy = idempotent ? RetryPolicy.IDEMPOTENT : RetryPolicy.AT_MOST_ONCE;
         return run(database, command, Map.of(), policy, started, operation);
     }
 
-    private RawDocument run(
+    private MemberReply run(
             String database,
             RawDocument command,
             Map<String, List<RawDocument>> sequences,
@@ -156,7 +162,7 @@ public final class ReplicaSetClient {
                             ? started.finish()
                             : client.run(member, database, command, sequences, operation);
                     primary = member;
-                    return reply;
+                    return new MemberReply(member, true, reply);
                 } catch (CommandException error) {
                     if (isFromForeignServer(member, error, operation)) {
                         foreign = error;
@@ -256,11 +262,11 @@ public final class ReplicaSetClient {
                 connectionString, RetryPolicy.ELECTION_TIMEOUT.toSeconds());
     }
 
-    /** A reply, with the member that holds its cursor if that may be a secondary. */
-    public record ReadReply(Optional<String> host, RawDocument reply) {}
+    /** A reply and its sender, which holds any cursor in it. {@code needsPrimary} is false if a read preference chose the sender. */
+    public record MemberReply(String host, boolean needsPrimary, RawDocument reply) {}
 
     /** Runs a read on a member that satisfies the operation's read preference. */
-    public ReadReply read(
+    public MemberReply read(
             String database,
             RawDocument command,
             Map<String, List<RawDocument>> sequences,
@@ -270,8 +276,7 @@ public final class ReplicaSetClient {
         ReadPreference preference = ReadPreference.of(operation).orElse(null);
         boolean hedge = preference != null && hedging.select(preference, command);
         if (preference == null || hosts.size() == 1) {
-            return new ReadReply(
-                    Optional.empty(), run(database, command, sequences, RetryPolicy.IDEMPOTENT, operation));
+            return runOnPrimary(database, command, sequences, true, operation);
         }
         RawDocument request = new RawBuilder(command.size() + 64)
                 .elements(command)
@@ -293,8 +298,7 @@ public final class ReplicaSetClient {
                     if (hedge && member.equals(candidates.getFirst()) && known.canHedge(candidates, preference)) {
                         return hedging.run(client, member, candidates.get(1), database, request, operation);
                     }
-                    return new ReadReply(
-                            Optional.of(member), client.run(member, database, request, sequences, operation));
+                    return new MemberReply(member, false, client.run(member, database, request, sequences, operation));
                 } catch (CommandException error) {
                     if (!RetryPolicy.IDEMPOTENT.allowsRetry(error)) {
                         throw RetryPolicy.IDEMPOTENT.report(error, name);
@@ -311,9 +315,26 @@ public final class ReplicaSetClient {
         }
     }
 
-    /** Returns a client for the one member that holds a cursor. */
+    /** Returns a client for one member. */
     public ReplicaSetClient only(String member) {
         return new ReplicaSetClient(client, name + "/" + member);
+    }
+
+    /** Runs a command at most once on the member that holds a cursor. It waits out an overload or a brief network failure. */
+    public RawDocument runOn(String member, String database, RawDocument command, Operation operation) {
+        Deadline retries = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+        while (true) {
+            try {
+                return client.run(member, database, command, operation);
+            } catch (CommandException error) {
+                boolean temporary = error.code() == ErrorCode.RESOURCE_EXHAUSTED
+                        || (ClusterClient.wasNotSent(error) && !ClusterClient.wasRefused(error));
+                if (!temporary || retries.hasPassed()) {
+                    throw RetryPolicy.AT_MOST_ONCE.report(error, name);
+                }
+            }
+            operation.sleep(RETRY_INTERVAL);
+        }
     }
 
     /** Refreshes the member list and the primary from the first member that replies. */

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MemberSelectionTest {
+    private static final String WATCH = "{aggregate: 'c', pipeline: [{$changeStream: {}}], cursor: {}";
     private static final String SECONDARY = "$readPreference: {mode: 'secondary'}";
 
     private ClusterByHand cluster;
@@ -157,10 +160,9 @@ class MemberSelectionTest {
     void tagsDoNotApplyToTheConfigServers() {
         run(members.getLast(), "{fsyncUnlock: 1}");
         BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
-        config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
         config.getArray("members")
                 .forEach(member -> member.asDocument().put("tags", BsonDocument.parse("{dc: 'east'}")));
-        run(members.getFirst(), "{replSetReconfig: " + config.toJson() + "}");
+        reconfigure(config);
         for (String command : List.of(
                 "listCollections: 1",
                 "dbStats: 1",
@@ -172,7 +174,20 @@ class MemberSelectionTest {
     }
 
     @Test
+    void aJoinUsesTheCollationOfARecreatedCollection() {
+        run(members.getLast(), "{fsyncUnlock: 1}");
+        run(router, "{create: 'names', writeConcern: {w: 3}}");
+        run(members.getLast(), "{fsync: 1, lock: true}");
+        run(router, "{drop: 'names'}");
+        createAndJoinWithCollation();
+    }
+
+    @Test
     void aJoinUsesTheCollationThatALaggingMemberLacks() {
+        createAndJoinWithCollation();
+    }
+
+    private void createAndJoinWithCollation() {
         widenLatencyWindow();
         run(router, "{create: 'names', collation: {locale: 'en', strength: 2}}");
         run(router, "{insert: 'names', documents: [{_id: 'a'}]}");
@@ -185,6 +200,79 @@ class MemberSelectionTest {
             assertThat(router.run(join).getDocument("cursor").getArray("firstBatch"))
                     .hasSize(1);
         }
+    }
+
+    @Test
+    void cursorsSurviveAStepDown() {
+        run(members.getLast(), "{fsyncUnlock: 1}");
+        String find = open(router, "{find: 'c', batchSize: 0}");
+        String stream = open(router, WATCH + "}");
+        run(members.get(1), "{replSetFreeze: 0}");
+        Awaiting.await(() -> !members.get(1).run("{replSetStepUp: 1}").containsKey("errmsg"));
+        run(router, "{insert: 'c', documents: [{}]}");
+        assertThat(hasNext(find)).isTrue();
+        Awaiting.await(() -> hasNext(stream));
+    }
+
+    @Test
+    void tailingCursorsLeaveARemovedMember() {
+        Server removed = members.getLast();
+        run(removed, "{fsyncUnlock: 1}");
+        BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
+        BsonDocument entry = laggingMemberIn(config);
+        entry.put("tags", BsonDocument.parse("{dc: 'old'}"));
+        reconfigure(config);
+        run(router, "{create: 'capped', capped: true, size: 4096}");
+        run(router, "{insert: 'capped', documents: [{}], writeConcern: {w: 3}}");
+        String routed = open(router, WATCH + ", $readPreference: {mode: 'secondary', tags: [{dc: 'old'}, {}]}}");
+        String direct = open(removed, WATCH + ", $db: 'd', " + SECONDARY + "}");
+        String tail = open(removed, "{find: 'capped', tailable: true, $db: 'd', " + SECONDARY + "}");
+        config.getArray("members").remove(entry);
+        reconfigure(config);
+        Awaiting.await(() -> removed.run(direct).toJson().contains("ResumableChangeStreamError"));
+        assertThat(removed.run(tail).toJson()).contains("NotPrimaryOrSecondary");
+        run(router, "{insert: 'c', documents: [{}]}");
+        Awaiting.await(() -> hasNext(routed));
+    }
+
+    @Test
+    void aWriteStopsWaitingForARemovedMember() throws IOException {
+        try (Server writer = new Server("mongodb://" + cluster.router(), "d")) {
+            var reply = CompletableFuture.supplyAsync(
+                    () -> writer.run("{insert: 'c', documents: [{}], writeConcern: {w: 3}}"),
+                    Thread::startVirtualThread);
+            Awaiting.await(() -> router.run("{count: 'c'}").getNumber("n").intValue() == 2);
+            BsonDocument config =
+                    members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
+            config.getArray("members").remove(laggingMemberIn(config));
+            reconfigure(config);
+            assertThat(reply.join().toJson()).contains("UnsatisfiableWriteConcern");
+        }
+    }
+
+    private BsonDocument laggingMemberIn(BsonDocument config) {
+        BsonValue host = members.getLast().run("{hello: 1}").get("me");
+        return config.getArray("members").stream()
+                .map(BsonValue::asDocument)
+                .filter(member -> host.equals(member.get("host")))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Opens a cursor and returns its {@code getMore} command. */
+    private static String open(Server server, String command) {
+        BsonDocument cursor = server.run(command).getDocument("cursor");
+        return "{getMore: {$numberLong: '" + cursor.getInt64("id").getValue() + "'}, collection: '"
+                + cursor.getString("ns").getValue().substring("d.".length()) + "', $db: 'd'}";
+    }
+
+    private boolean hasNext(String getMore) {
+        return !router.run(getMore).getDocument("cursor").getArray("nextBatch").isEmpty();
+    }
+
+    private void reconfigure(BsonDocument config) {
+        config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
+        run(members.getFirst(), "{replSetReconfig: " + config.toJson() + "}");
     }
 
     /** Call it before the router's first secondary read. */

@@ -13,6 +13,7 @@ import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,10 @@ public class MergeBench {
         for (int shard = 0; shard < SHARDS; shard++) {
             // All is in the first batches: nobody is asked for more.
             ReplicaSetClient unasked = new ReplicaSetClient(null, "shard" + shard + ":1");
-            cursors.add(new ShardCursor(new ShardId("shard" + shard), unasked, replies.get(shard)));
+            cursors.add(new ShardCursor(
+                    new ShardId("shard" + shard),
+                    unasked,
+                    new MemberReply(unasked.primary(), true, replies.get(shard))));
         }
         MergedCursor.Shape sorted = new MergedCursor.Shape(Optional.of(order), 0, 0, UnaryOperator.identity(), false);
         int bytes = 0;

@@ -148,7 +148,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
 
         ChangeStream stream = ChangeStream.open(views, watched, rest::apply, operation);
         return cursors.open(
-                stream,
+                reading.whileReplicating(stream),
                 request.namespace(),
                 BatchReply.first(request.namespace(), request.firstBatch()),
                 false,

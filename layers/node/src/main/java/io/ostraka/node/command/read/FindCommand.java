@@ -120,12 +120,12 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
                     collection.namespace());
         }
         Selection all = new Selection(selection.query().skipping(0).limited(0), selection.test(), selection.context());
-        return new TailableCursor(
+        return reading.whileReplicating(new TailableCursor(
                 views,
                 collection,
                 new TailableCursor.Words(
                         all, request.showRecordId(), request.awaitData(), request.skip(), request.limit()),
-                puller);
+                puller));
     }
 
     private RawDocument keep(OpenCursor cursor, FindRequest request, Operation operation) {

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
 
 import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.RouterTimestamp;
@@ -347,6 +348,11 @@ public final class SnapshotOpener {
         boolean named = operation.request().find("allowDiskUse") != null;
         RunContext ruled = ruled(context, operation);
         return allowed && (named || parts.parameters().diskUse()) ? ruled : ruled.with(SpillSpace.NONE);
+    }
+
+    /** Makes a cursor that waits for writes fail once this member has left its replica set. */
+    public OpenCursor whileReplicating(OpenCursor tail) {
+        return new ReplicatedTail(tail, parts.set());
     }
 
     /** Returns the operation's query context. */

@@ -7,7 +7,9 @@ import static io.ostraka.core.error.ErrorCode.WRITE_CONCERN_TIMEOUT;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.ReplicationProgress;
 import io.ostraka.node.set.SetConfig;
@@ -48,13 +50,30 @@ public final class WriteConcern implements WriteConcernGate.Replication {
     private Optional<BsonDocument> await(SetConfig config, int quorum, RawDocument concern, Operation operation) {
         BsonValue w = concern.get("w");
         long millis = concern.get("wtimeout") instanceof BsonNumber number ? number.longValue() : 0;
-        Predicate<List<SetConfig.Member>> enough = enough(config, w);
-        if (!enough.test(config.members())) {
+        checkSatisfiable(config, w);
+        boolean met = (w.isNumber() && w.asNumber().longValue() <= quorum)
+                || progress.awaitApplied(
+                        views.time(), applied -> isMet(set.config().orElse(config), w, applied), millis, operation);
+        return met ? Optional.empty() : Optional.of(late(concern));
+    }
+
+    /** Throws if a reconfiguration during the wait has made it endless. */
+    private boolean isMet(SetConfig current, BsonValue w, List<SetConfig.Member> applied) {
+        if (enough(current, w).test(applied)) {
+            return true;
+        }
+        checkSatisfiable(current, w);
+        if (set.state() == MemberState.REMOVED || set.hasEnded()) {
+            throw ErrorCode.PRIMARY_STEPPED_DOWN.because(
+                    "This member left its replica set while waiting for replication; the write was applied");
+        }
+        return false;
+    }
+
+    private static void checkSatisfiable(SetConfig config, BsonValue w) {
+        if (!enough(config, w).test(config.members())) {
             throw UNSATISFIABLE_WRITE_CONCERN.because("Not enough data-bearing nodes");
         }
-        boolean met = (w.isNumber() && w.asNumber().longValue() <= quorum)
-                || progress.awaitApplied(views.time(), enough, millis, operation);
-        return met ? Optional.empty() : Optional.of(late(concern));
     }
 
     private static Predicate<List<SetConfig.Member>> enough(SetConfig config, BsonValue w) {
