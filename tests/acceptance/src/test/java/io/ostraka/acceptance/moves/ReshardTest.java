@@ -12,6 +12,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.server.embedded.ClusterSettings;
@@ -28,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -443,5 +445,20 @@ class ReshardTest {
         sessions.forEach(ClientSession::close);
         assertThat(things.countDocuments(Filters.eq("n", 1))).isEqualTo(30);
         assertThat(things.countDocuments(Filters.gt("n", 1))).isZero();
+    }
+
+    @Test
+    void aFewInitialChunksAreEven(SharedCluster shared) {
+        MongoClient client = shared.client();
+        Admin admin = new Admin(client);
+        admin.run("{shardCollection: 'even.things', key: {_id: 1}}");
+        MongoCollection<Document> things = client.getDatabase("even").getCollection("things");
+        things.insertMany(
+                IntStream.range(0, 900).mapToObj(i -> new Document("k", i)).toList());
+        admin.run("{reshardCollection: 'even.things', key: {k: 1}, numInitialChunks: 3}");
+        assertThat(things.aggregate(List.of(Document.parse("{$collStats: {count: {}}}"))))
+                .hasSize(3)
+                .allSatisfy(shard ->
+                        assertThat(shard.get("count", Number.class).intValue()).isBetween(299, 301));
     }
 }

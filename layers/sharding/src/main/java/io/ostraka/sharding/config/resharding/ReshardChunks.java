@@ -71,7 +71,11 @@ public final class ReshardChunks {
             if (ranged != 0 && ranged != shards.size()) {
                 throw INVALID_OPTIONS.because("Specify min and max for all entries of shardDistribution, or for none");
             }
-            return new Wanted(key, chunks, fields.wholeNumber("numSamplesPerChunk", SAMPLES_PER_CHUNK), zones, shards);
+            // Fewer chunks keep the default sample size, or their sizes would be very uneven.
+            long samples = chunks == 0
+                    ? SAMPLES_PER_CHUNK
+                    : Math.max(SAMPLES_PER_CHUNK, (long) CHUNKS * SAMPLES_PER_CHUNK / chunks);
+            return new Wanted(key, chunks, fields.wholeNumber("numSamplesPerChunk", samples), zones, shards);
         }
 
         /** As many chunks as there are now, on all shards, with the zones there are. */
