@@ -275,7 +275,6 @@ public final class ShardServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>(placement.all());
         all.addAll(mover.commands());
-        transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set())));
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));
@@ -289,6 +288,8 @@ public final class ShardServer implements AutoCloseable {
                 .all());
         all.addAll(new ShardStateCommands(member.views(), member.set(), deleter, this::identity).all());
         all.addAll(new VersionCommands(member.views(), config, guard, this::identity).all());
+        all.replaceAll(command -> PrimaryOnly.of(command, member.set()));
+        transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set())));
         return all;
     }
 
