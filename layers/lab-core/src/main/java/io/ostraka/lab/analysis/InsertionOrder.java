@@ -10,15 +10,18 @@ import io.ostraka.lab.simulation.SortedKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -43,6 +46,7 @@ final class InsertionOrder {
     private final List<String> doubts = new ArrayList<>();
     private final boolean declared;
     private final boolean observedInserts;
+    private final Set<String> roseInCopy = new HashSet<>();
     private Sample sample;
     private boolean certain;
 
@@ -56,6 +60,7 @@ final class InsertionOrder {
                 !observedInserts || Imports.sortField(recent, profiles.values()).isPresent()
                         ? input.withRecentInserts(List.of())
                         : input;
+        ignoreCopiedInserts(time);
         if (time.isPresent()) {
             sample = sample.withDocuments(byTime(time.get().text()));
             certain = true;
@@ -66,7 +71,53 @@ final class InsertionOrder {
         if (!sample.recentInserts().isEmpty()) {
             notes.add("The latest period was measured on " + Formats.count(recent.size())
                     + " inserts from the server's change stream.");
+            if (sample.recentInBulk()
+                    && !declared
+                    && certain
+                    && profiles.values().stream().noneMatch(InsertionOrder::recordsTime)) {
+                doubts.add(
+                        "The insertion order comes from inserts that arrived in bulk. If they are a restore or a copy, name a creation time with --time, or analyze the original.");
+            }
         }
+    }
+
+    /** Drops the observed inserts if a clock shows that they wrote old documents, as a restore does. */
+    private void ignoreCopiedInserts(Optional<FieldPath> time) {
+        if (sample.recentInserts().isEmpty()) {
+            return;
+        }
+        Stream<String> clocks = time.isPresent()
+                ? Stream.of(time.get().text())
+                : profiles.values().stream()
+                        .filter(field -> recordsTime(field)
+                                && !field.isOpaqueString()
+                                && (sample.recentInBulk() || nameRank(field) <= 0))
+                        .map(FieldProfile::path);
+        clocks.filter(this::latestInsertsAreOld).findFirst().ifPresent(clock -> {
+            notes.add("The server's latest inserts look like a restore or a copy, because they are not the newest by "
+                    + Formats.name(clock) + ".");
+            profiles.values().stream().filter(this::wasSeenRising).forEach(field -> roseInCopy.add(field.path()));
+            sample = sample.withRecentInserts(List.of());
+        });
+    }
+
+    /** Returns whether most of the last observed inserts are older than the newest quarter of the sample. */
+    private boolean latestInsertsAreOld(String clock) {
+        FieldPath path = FieldPath.of(clock);
+        UnaryOperator<BsonValue> timeOf = timeOf(clock);
+        BsonValue threshold = timeOf.apply(
+                byTime(clock).get((int) (0.75 * sample.documents().size())).get(path));
+        List<SampledDocument> recent = sample.recentInserts();
+        List<SampledDocument> last = recent.subList(recent.size() * 9 / 10, recent.size());
+        return last.stream()
+                        .filter(document -> ValueOrder.ORDER.compare(timeOf.apply(document.get(path)), threshold) < 0)
+                        .count()
+                > last.size() / 2;
+    }
+
+    /** Inserts that arrive in bulk can be a copy in any order, so they cannot prove that a field does not rise. */
+    private boolean sawApplicationInserts() {
+        return !sample.recentInserts().isEmpty() && !sample.recentInBulk();
     }
 
     Sample sample() {
@@ -100,7 +151,7 @@ final class InsertionOrder {
     boolean isUnconfirmed(ShardKey key) {
         FieldProfile field = profiles.get(key.fields().getFirst());
         return !declared
-                && sample.recentInserts().isEmpty()
+                && !sawApplicationInserts()
                 && !key.isHashed(0)
                 && field != null
                 && ((field.mayRise() && field.isUnique())
@@ -127,8 +178,11 @@ final class InsertionOrder {
     }
 
     private boolean mayRiseUnnoticed(FieldProfile field) {
-        if (!sample.recentInserts().isEmpty()) {
-            return wasSeenRising(field);
+        if (wasSeenRising(field) || (!declared && roseInCopy.contains(field.path()))) {
+            return true;
+        }
+        if (sawApplicationInserts()) {
+            return false;
         }
         if (field.isUnique() && field.share(ValueKind.CYCLIC_ID) > 0.1) {
             return true;
@@ -139,7 +193,7 @@ final class InsertionOrder {
                         || field.isBatch()
                         || (field.isUnique() && !field.isRandom()))
                 && (!certain
-                        || field.path().equals("_id")
+                        || (field.path().equals("_id") && sample.recentInserts().isEmpty())
                         || (field.isTime() && nameRank(field) < 2)
                         || risesWithAnotherField(field));
     }
@@ -176,14 +230,17 @@ final class InsertionOrder {
     }
 
     private boolean isClock(FieldProfile field) {
+        return recordsTime(field) || (field.isUnique() && wasSeenRising(field));
+    }
+
+    private static boolean recordsTime(FieldProfile field) {
         if (field.path().equals("_id") && (field.is(ValueKind.TIME_ID) || field.is(ValueKind.CYCLIC_ID))) {
             return true;
         }
-        return (field.distinct() > 1
-                        && field.isTime()
-                        && (field.isDate() || field.is(ValueKind.UNKNOWN))
-                        && nameRank(field) < 2)
-                || (field.isUnique() && wasSeenRising(field));
+        return field.distinct() > 1
+                && field.isTime()
+                && (field.isDate() || field.is(ValueKind.UNKNOWN))
+                && nameRank(field) < 2;
     }
 
     /** Uses the best field that records the time of insertion and was not assigned by an import. */
@@ -298,7 +355,7 @@ final class InsertionOrder {
 
     private void adopt(List<SampledDocument> documents, String basis) {
         sample = sample.withDocuments(documents);
-        if (certain || !sample.recentInserts().isEmpty()) {
+        if (certain || sawApplicationInserts()) {
             notes.add("Inserts were simulated in " + basis
                     + ". If a field records the insertion time better, name it with --time.");
         } else {
@@ -307,7 +364,7 @@ final class InsertionOrder {
                             + basis
                             + ". To settle it, name a creation time with --time"
                             + (observedInserts
-                                    ? ". The server's latest inserts were ignored, because they could be an import."
+                                    ? ". The server's latest inserts do not settle it, because they could be an import."
                                     : ", or use --uri while the application inserts."));
         }
     }
@@ -334,10 +391,14 @@ final class InsertionOrder {
     }
 
     private List<SampledDocument> byTime(String field) {
+        return sorted(field, timeOf(field));
+    }
+
+    private UnaryOperator<BsonValue> timeOf(String field) {
         FieldProfile profile = profiles.get(field);
         return profile != null && profile.is(ValueKind.CYCLIC_ID)
-                ? sorted(field, value -> new BsonInt64(ValueKind.millis(value).orElse(0)))
-                : byValue(field);
+                ? value -> new BsonInt64(ValueKind.millis(value).orElse(0))
+                : value -> value;
     }
 
     private List<SampledDocument> byValue(String field) {

@@ -122,7 +122,7 @@ public final class DocumentSampler {
     public Optional<Sample> tryFinish(long total, boolean naturalOrder) {
         return Optional.of(reservoir.values())
                 .filter(documents -> documents.size() > 1)
-                .map(documents -> new Sample(documents, total, unusable, naturalOrder, List.of()));
+                .map(documents -> new Sample(documents, total, unusable, naturalOrder, List.of(), false));
     }
 
     public LabException tooFew(String source) {

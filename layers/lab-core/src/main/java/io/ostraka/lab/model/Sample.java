@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param unusablePaths paths at which some document holds a value that no shard key allows, with its description
  * @param naturalOrder whether the source's order may be the order of insertion
  * @param recentInserts consecutive inserts that a live server reported, oldest first
+ * @param recentInBulk whether those inserts arrived as fast as a restore or a copy writes
  */
 @NullMarked
 public record Sample(
@@ -18,12 +19,17 @@ public record Sample(
         long total,
         Map<String, String> unusablePaths,
         boolean naturalOrder,
-        List<SampledDocument> recentInserts) {
+        List<SampledDocument> recentInserts,
+        boolean recentInBulk) {
 
     public static final String RANDOMLY_ENCRYPTED = "a randomly encrypted value";
 
     public Sample withRecentInserts(List<SampledDocument> inserts) {
-        return new Sample(documents, total, unusablePaths, naturalOrder, inserts);
+        return withRecentInserts(inserts, recentInBulk);
+    }
+
+    public Sample withRecentInserts(List<SampledDocument> inserts, boolean inBulk) {
+        return new Sample(documents, total, unusablePaths, naturalOrder, inserts, inBulk);
     }
 
     public long bytes() {
@@ -36,6 +42,6 @@ public record Sample(
     }
 
     public Sample withDocuments(List<SampledDocument> replacement) {
-        return new Sample(replacement, total, unusablePaths, naturalOrder, recentInserts);
+        return new Sample(replacement, total, unusablePaths, naturalOrder, recentInserts, recentInBulk);
     }
 }

@@ -13,12 +13,12 @@ import io.ostraka.lab.input.LogReader;
 import io.ostraka.lab.input.NamespaceSelector;
 import io.ostraka.lab.input.QuerySampler;
 import io.ostraka.lab.live.LiveSource;
+import io.ostraka.lab.live.RecentInserts;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Sample;
-import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.recipe.Recipe;
 import io.ostraka.wire.tls.ClientUri;
 import java.io.IOException;
@@ -243,10 +243,9 @@ final class InputOptions {
 
     private static DatabaseSample.DocumentReader liveReader(
             LiveSource source, List<CollectionInfo> collections, ProgressBar progress) {
-        Map<String, List<SampledDocument>> recent = source.recentInserts(collections);
+        RecentInserts recent = source.recentInserts(collections);
         return (info, sampler) -> source.documents(info, sampler, progress)
-                .map(found -> found.withRecentInserts(
-                        recent.getOrDefault(info.namespace().collection(), List.of())));
+                .map(found -> recent.addTo(found, info.namespace().collection()));
     }
 
     private <T> T connected(String name, Diagnostics diagnostics, Function<LiveSource, T> load) {

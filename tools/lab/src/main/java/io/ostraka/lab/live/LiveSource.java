@@ -23,10 +23,8 @@ import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Sample;
-import io.ostraka.lab.model.SampledDocument;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +102,7 @@ public final class LiveSource implements AutoCloseable {
     }
 
     /** Returns the latest inserts by collection. */
-    public Map<String, List<SampledDocument>> recentInserts(List<CollectionInfo> collections) {
+    public RecentInserts recentInserts(List<CollectionInfo> collections) {
         return RecentInserts.read(database, collections, diagnostics);
     }
 

@@ -10,6 +10,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.lab.input.Diagnostics;
 import io.ostraka.lab.input.DocumentSampler;
 import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads recent inserts, in their true order, from the history that a change stream can replay. */
 @NullMarked
-final class RecentInserts {
+public final class RecentInserts {
     private static final int MAX_PER_COLLECTION = 2_000;
     private static final long MAX_BYTES = 32L << 20;
     private static final List<Duration> PERIODS = List.of(Duration.ofMinutes(1), Duration.ofHours(1));
@@ -41,15 +43,32 @@ final class RecentInserts {
     /** From MongoDB 6.0 on, expanded events have the UUID of their collection. */
     private static final int EXPANDED_EVENTS_WIRE_VERSION = 17;
 
-    private RecentInserts() {}
+    private static final int BULK_INSERTS_PER_SECOND = 50;
 
-    static Map<String, List<SampledDocument>> read(
-            MongoDatabase database, List<CollectionInfo> collections, Diagnostics diagnostics) {
+    private record Insert(SampledDocument document, int second) {}
+
+    private final Map<String, List<Insert>> byCollection;
+
+    private RecentInserts(Map<String, List<Insert>> byCollection) {
+        this.byCollection = byCollection;
+    }
+
+    /** Returns a collection's sample with its recent inserts. */
+    public Sample addTo(Sample sample, String collection) {
+        List<Insert> inserts = byCollection.getOrDefault(collection, List.of());
+        long inBulk =
+                inserts.stream().collect(Collectors.groupingBy(Insert::second, Collectors.counting())).values().stream()
+                        .filter(count -> count >= BULK_INSERTS_PER_SECOND)
+                        .reduce(0L, Long::sum);
+        return sample.withRecentInserts(inserts.stream().map(Insert::document).toList(), inBulk > inserts.size() / 10);
+    }
+
+    static RecentInserts read(MongoDatabase database, List<CollectionInfo> collections, Diagnostics diagnostics) {
         List<String> wanted = new ArrayList<>(collections.stream()
                 .filter(each -> !each.isTimeSeries())
                 .map(each -> each.namespace().collection())
                 .toList());
-        Map<String, List<SampledDocument>> found = new HashMap<>();
+        Map<String, List<Insert>> found = new HashMap<>();
         try {
             for (Duration period : PERIODS) {
                 if (!wanted.isEmpty()
@@ -68,13 +87,13 @@ final class RecentInserts {
                 diagnostics.note("Could not read recent inserts from a change stream (" + e.getErrorCodeName() + ").");
             }
         }
-        return found;
+        return new RecentInserts(found);
     }
 
-    private static Map<String, Deque<SampledDocument>> replay(
+    private static Map<String, Deque<Insert>> replay(
             MongoDatabase database, List<String> names, BsonTimestamp now, BsonTimestamp start) {
         long deadline = Clock.SYSTEM.nanos() + TIME_LIMIT.toNanos();
-        Map<String, Deque<SampledDocument>> inserts = new HashMap<>();
+        Map<String, Deque<Insert>> inserts = new HashMap<>();
         Optional<BsonTimestamp> next = Optional.of(start);
         while (next.isPresent()) {
             inserts.clear();
@@ -119,7 +138,7 @@ final class RecentInserts {
             ChangeStreamIterable<BsonDocument> stream,
             BsonTimestamp now,
             long deadline,
-            Map<String, Deque<SampledDocument>> inserts) {
+            Map<String, Deque<Insert>> inserts) {
         long bytes = 0;
         try (var cursor = (MongoChangeStreamCursor<BsonDocument>) stream.maxAwaitTime(100, TimeUnit.MILLISECONDS)
                 .batchSize(1_000)
@@ -151,12 +170,13 @@ final class RecentInserts {
                     continue;
                 }
                 SampledDocument document = DocumentSampler.reduced(RawDocument.of(event.getDocument("fullDocument")));
-                Deque<SampledDocument> latest = inserts.computeIfAbsent(
+                Deque<Insert> latest = inserts.computeIfAbsent(
                         event.getDocument("ns").getString("coll").getValue(), _ -> new ArrayDeque<>());
-                latest.add(document);
+                latest.add(
+                        new Insert(document, event.getTimestamp("clusterTime").getTime()));
                 bytes += document.fields().size()
                         - (latest.size() > MAX_PER_COLLECTION
-                                ? latest.remove().fields().size()
+                                ? latest.remove().document().fields().size()
                                 : 0);
             }
         }
