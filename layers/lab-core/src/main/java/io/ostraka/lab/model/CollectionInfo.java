@@ -96,7 +96,8 @@ public record CollectionInfo(
         return currentKey.filter(key::equals).isPresent();
     }
 
-    private static boolean isSet(BsonDocument index, String flag) {
+    /** Reads an index option that can be a boolean or a number. */
+    public static boolean isSet(BsonDocument index, String flag) {
         return BsonBoolean.TRUE.equals(index.get(flag))
                 || (index.isNumber(flag) && index.getNumber(flag).intValue() != 0);
     }

@@ -304,8 +304,8 @@ final class ShellCommands {
                                 && candidate.key().isSupportedBy(index.getDocument("key")))
                 .toList();
         Optional<BsonDocument> usable = samePattern.stream()
-                .filter(index ->
-                        Collections.disjoint(index.keySet(), Set.of("sparse", "partialFilterExpression", "collation")))
+                .filter(index -> !CollectionInfo.isSet(index, "sparse")
+                        && Collections.disjoint(index.keySet(), Set.of("partialFilterExpression", "collation")))
                 .findFirst();
         if (usable.isPresent()) {
             return usable.flatMap(this::unhide);

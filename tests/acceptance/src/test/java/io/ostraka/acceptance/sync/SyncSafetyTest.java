@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -263,6 +264,44 @@ class SyncSafetyTest {
         assertThat(source.contents())
                 .containsEntry("lines", target.contents().get("lines"))
                 .doesNotContainKey("shop.lines key");
+    }
+
+    @Test
+    void aPlanCanUseAKeyWhoseIndexCannotSupportIt(@TempDir Path directory) throws IOException {
+        List<String> planned = new ArrayList<>();
+        for (String options : List.of(
+                "unique: true, collation: {locale: 'en'}",
+                "collation: {locale: 'en'}",
+                "unique: true, sparse: true",
+                "sparse: false",
+                "partialFilterExpression: {open: true}",
+                "hidden: true")) {
+            String name = "c" + planned.size();
+            source.run(
+                    "{insert: '" + name + "', documents: [{e: 'a'}]}",
+                    "{createIndexes: '" + name + "', indexes: [{name: 'e_1', key: {e: 1}, " + options + "}]}");
+            planned.add("{namespace: 'shop." + name + "', shard: true, key: {e: 1}, globalUniqueIndexes: true}");
+        }
+        Path plan = Files.writeString(directory.resolve("plan.json"), "{collections: " + planned + "}");
+        copy("--plan", plan.toString());
+        try (SyncProcess reverse = source.start("cutover", target, "--reverse")) {
+            reverse.awaitFollowing();
+            target.start("cutover", source).exitsWith(0);
+        }
+    }
+
+    @Test
+    void aPlanMakesACollatedUniqueIndexOnItsKeyGlobal(@TempDir Path directory) throws IOException {
+        source.run("{insert: 'logins', documents: [{e: 'a'}]}");
+        String plan = Files.writeString(
+                        directory.resolve("plan.json"),
+                        "{collections: [{namespace: 'shop.logins', shard: true, key: {e: 'hashed'}, globalUniqueIndexes: true}]}")
+                .toString();
+        copy("--plan", plan);
+        source.run(
+                "{createIndexes: 'logins', indexes: [{name: 'e', key: {e: 1}, unique: true, collation: {locale: 'en', strength: 2}}]}");
+        source.start("cutover", target).exitsWith(0);
+        assertThat(target.collection("logins").listIndexes()).anyMatch(index -> index.containsKey("global"));
     }
 
     @Test

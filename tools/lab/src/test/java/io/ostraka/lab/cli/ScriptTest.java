@@ -185,6 +185,16 @@ class ScriptTest {
     }
 
     @Test
+    void reusesAnIndexThatIsExplicitlyNotSparse() throws IOException {
+        assertThat(script(
+                        "{options: {collation: {locale: 'en'}}, indexes: [{name: 'h', key: {_id: 'hashed'}, sparse: false}]}",
+                        "{find: 'c', filter: {_id: 'a'}, collation: {locale: 'simple'}}",
+                        "--shards=2"))
+                .contains("key: {_id: \"hashed\"}")
+                .doesNotContain("createIndex");
+    }
+
+    @Test
     void definesTimeSeriesZonesOnBuckets() throws IOException {
         assertThat(script(
                         "{options: {timeseries: {timeField: 't', metaField: 'm'}}}",

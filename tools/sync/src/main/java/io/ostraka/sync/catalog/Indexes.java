@@ -54,6 +54,12 @@ final class Indexes {
         return changes;
     }
 
+    static boolean canSupportKey(BsonDocument index) {
+        return !index.containsKey("collation")
+                && !index.containsKey("partialFilterExpression")
+                && !flag(index, "sparse");
+    }
+
     static String defaultName(BsonDocument key) {
         return key.entrySet().stream()
                 .map(field -> field.getKey() + "_"

@@ -5,6 +5,7 @@ import static io.ostraka.sync.client.Bsons.documents;
 import static io.ostraka.sync.client.Bsons.flag;
 import static io.ostraka.sync.client.Bsons.text;
 
+import io.ostraka.sync.client.Bsons;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -49,5 +50,20 @@ public record Placement(BsonDocument fields) {
                         .limit(key().size())
                         .toList()
                         .equals(List.copyOf(key().keySet()));
+    }
+
+    /** Returns whether a listed index can serve as the shard key's index. */
+    boolean isSupportedBy(BsonDocument index) {
+        return isPrefixOf(index)
+                && Indexes.canSupportKey(index)
+                && !flag(index, "hidden")
+                && key().keySet().stream()
+                        .allMatch(field -> Bsons.equivalent(
+                                key().get(field), index.getDocument("key").get(field)));
+    }
+
+    /** Returns whether a listed index is unique although equal values can be on different shards. */
+    public boolean conflictsWith(BsonDocument index) {
+        return isSharded() && flag(index, "unique") && (!isPrefixOf(index) || index.containsKey("collation"));
     }
 }

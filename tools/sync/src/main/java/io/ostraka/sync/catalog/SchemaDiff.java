@@ -88,7 +88,8 @@ public record SchemaDiff(Definition wanted, Definition actual) {
         extra.removeIf(index ->
                 isImplicit(index) || wanted.indexes().stream().anyMatch(each -> Indexes.compatible(each, index)));
         List<BsonDocument> supporting = actual.indexes().stream()
-                .filter(index -> canSupportKey(index) && actual.placement().isPrefixOf(index))
+                .filter(index ->
+                        Indexes.canSupportKey(index) && actual.placement().isPrefixOf(index))
                 .toList();
         if (extra.containsAll(supporting) && !Indexes.sameKey(actual.placement().key(), doc("_id", 1))) {
             supporting.stream()
@@ -125,15 +126,11 @@ public record SchemaDiff(Definition wanted, Definition actual) {
     /** Whether the server needs the index, for the shard key or for the expiry of a time series. */
     private boolean isImplicit(BsonDocument index) {
         BsonDocument key = index.getDocument("key");
-        return canSupportKey(index)
+        return Indexes.canSupportKey(index)
                 && (Indexes.sameKey(key, actual.placement().key())
                         || (actual.isTimeSeries()
                                 && Indexes.sameKey(
                                         key, doc(text(actual.options().getDocument("timeseries"), "timeField"), 1))));
-    }
-
-    private static boolean canSupportKey(BsonDocument index) {
-        return Stream.of("collation", "partialFilterExpression", "sparse").noneMatch(index::containsKey);
     }
 
     private static BsonValue option(Definition definition, String name) {

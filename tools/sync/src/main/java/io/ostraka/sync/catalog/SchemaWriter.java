@@ -32,9 +32,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
         write("create", wanted, wanted.options());
         Placement placement = wanted.placement();
         if (placement.isSharded()) {
-            createIndexes(
-                    wanted,
-                    wanted.indexes().stream().filter(placement::isPrefixOf).toList());
+            createIndexes(wanted, shardKeyIndexes(wanted));
             setZones(wanted, List.of());
             BsonDocument command = doc(
                     "shardCollection",
@@ -58,6 +56,17 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
         createIndexes(
                 wanted,
                 wanted.indexes().stream().filter(index -> flag(index, "unique")).toList());
+    }
+
+    /** Returns the indexes to create before sharding. Without any, {@code shardCollection} creates one with the default name. */
+    private static List<BsonDocument> shardKeyIndexes(Definition wanted) {
+        BsonDocument key = wanted.placement().key();
+        List<BsonDocument> supporting = wanted.indexes().stream()
+                .filter(wanted.placement()::isSupportedBy)
+                .toList();
+        boolean nameTaken =
+                wanted.indexes().stream().anyMatch(index -> text(index, "name").equals(Indexes.defaultName(key)));
+        return supporting.isEmpty() && nameTaken ? List.of(doc("key", key, "name", "shardKey")) : supporting;
     }
 
     public SchemaDiff compare(Definition wanted) {

@@ -110,9 +110,7 @@ public final class Scope {
         List<BsonDocument> indexes = new ArrayList<>();
         for (BsonDocument index : source.indexes()) {
             if (ostraka && placement.isSharded()) {
-                boolean global = flag(placement.fields(), "globalUniqueIndexes")
-                        && flag(index, "unique")
-                        && !placement.isPrefixOf(index);
+                boolean global = flag(placement.fields(), "globalUniqueIndexes") && placement.conflictsWith(index);
                 indexes.add(Bsons.merge(global ? doc("global", true) : doc(), index));
             } else if (!text(index, "name").equals("_id_")) {
                 indexes.add(Bsons.without(index, List.of("global")));
@@ -142,6 +140,13 @@ public final class Scope {
         }
         // A global index cannot be hidden.
         indexes.stream().filter(index -> index.containsKey("global")).forEach(index -> index.remove("hidden"));
+        if (indexes.stream().noneMatch(placement::isSupportedBy)) {
+            // The shard key needs a visible index, and a second one with the same definition is impossible.
+            indexes.stream()
+                    .filter(index ->
+                            Indexes.canSupportKey(index) && Indexes.sameKey(index.getDocument("key"), placement.key()))
+                    .forEach(index -> index.remove("hidden"));
+        }
         return indexes;
     }
 

@@ -125,13 +125,10 @@ public record Preflight(Sides sides, Findings findings) {
             if (flag(index, "prepareUnique")) {
                 findings.warning(name + " is copied without prepareUnique.");
             }
-            if (placement.isSharded()
-                    && flag(index, "unique")
-                    && !index.containsKey("global")
-                    && !placement.isPrefixOf(index)) {
+            if (placement.conflictsWith(index) && !index.containsKey("global")) {
                 findings.error(
                         name
-                                + " is unique but does not start with the shard key. Use a --plan with another key, or on Ostraka with globalUniqueIndexes.");
+                                + " is unique but does not start with the shard key or has a collation. Use a --plan with another key, or on Ostraka with globalUniqueIndexes.");
             }
         }
     }

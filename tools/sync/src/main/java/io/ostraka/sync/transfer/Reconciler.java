@@ -162,10 +162,7 @@ final class Reconciler {
             sides.output().warn(wanted.namespace() + " is not colocated until " + placement.parent() + " is copied.");
             return new Placement(Bsons.without(placement.fields(), List.of("colocateWith")));
         }
-        if (placement.isSharded()
-                && !sides.target().isOstraka()
-                && wanted.indexes().stream()
-                        .anyMatch(index -> Bsons.flag(index, "unique") && !placement.isPrefixOf(index))) {
+        if (!sides.target().isOstraka() && wanted.indexes().stream().anyMatch(placement::conflictsWith)) {
             sides.output()
                     .warn(wanted.namespace()
                             + " is copied unsharded, because MongoDB cannot enforce its unique indexes across shards.");
