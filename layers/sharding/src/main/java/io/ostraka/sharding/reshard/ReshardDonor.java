@@ -192,8 +192,27 @@ final class ReshardDonor implements AutoCloseable {
                 .filter(index -> !(index.definition().method() instanceof AccessMethod.Placement)
                         || index.definition().supports(plan.key()))
                 .forEach(index -> indexes.add(index.definition().toDocument().toBson()));
-        missing.forEach(index -> indexes.add(index.toDocument().toBson()));
+        // The copy rebuilds each index, so one that is only marked multikey needs no duplicate.
+        missing.stream()
+                .filter(index -> entry.indexes().stream()
+                        .map(each -> each.definition())
+                        .noneMatch(each -> each.supports(plan.key())
+                                && index.supports(plan.key())
+                                && each.fields().size() == index.fields().size()))
+                .forEach(index -> indexes.add(withFreeName(index, indexes)));
         return indexes;
+    }
+
+    /** A sparse, partial or collated index can already have the default name. */
+    private static BsonDocument withFreeName(IndexDefinition index, BsonArray others) {
+        List<String> taken = others.stream()
+                .map(other -> other.asDocument().getString("name").getValue())
+                .toList();
+        String name = index.name();
+        while (taken.contains(name)) {
+            name += "_shardKey";
+        }
+        return index.toDocument().toBson().clone().append("name", new BsonString(name));
     }
 
     /**

@@ -116,7 +116,26 @@ public record SupportingIndex(
                     key.pattern().toJson(),
                     unique ? ", {unique: true}" : "");
         }
+        collection.ifPresent(this::checkNoHiddenDuplicate);
         return Optional.of(definition(unique ? new BsonDocument("unique", BsonBoolean.TRUE) : new BsonDocument()));
+    }
+
+    /** Rejects a hidden index that the shard key's new index would duplicate. */
+    private void checkNoHiddenDuplicate(CollectionEntry collection) {
+        for (IndexEntry index : collection.indexes()) {
+            IndexDefinition existing = index.definition();
+            BsonDocument pattern = existing.keyPattern().toBson();
+            if (existing.hidden()
+                    && existing.isComplete()
+                    && existing.collation().isSimple()
+                    && index.isUnique() == unique
+                    && pattern.size() == key.size()
+                    && key.isSupportedBy(pattern)) {
+                throw INVALID_OPTIONS.because(
+                        "Cannot shard '%s' by %s: index '%s' on the shard key is hidden. Unhide it with collMod",
+                        namespace, key, index.name());
+            }
+        }
     }
 
     private boolean isUniqueOnKey(IndexEntry index) {
