@@ -158,7 +158,7 @@ public final class ReplicaSet {
 
     /** Makes an empty member the only one of its replica set. It needs no Raft log until another member is added. */
     void startAlone() {
-
+        maintained.set(0); // A primary could not leave maintenance mode.
         group.become(openAlone(parts));
     }
 
@@ -421,6 +421,12 @@ public final class ReplicaSet {
         return group.current() instanceof NoGroup
                 && parts.machine().applied().index() == 0
                 && !superseded.isSuperseded();
+    }
+
+    /** Enters a group as a secondary, and keeps maintenance mode. */
+    synchronized void joinGroup(RaftGroup raft) {
+        raft.withhold(maintained.get() > 0);
+        group.become(raft);
     }
 
     void leaveGroup() {

@@ -405,7 +405,7 @@ public final class SetChanges {
                 if (set.hasEnded()) {
                     set.parts().engine().files().checkNotFrozen("rejoin the replica set");
                     set.group().current().close();
-                    set.group().become(RaftGroup.reopen(ReplicaSet.settings(set.parts(), set.calls()), incarnation));
+                    set.joinGroup(RaftGroup.reopen(ReplicaSet.settings(set.parts(), set.calls()), incarnation));
                 }
                 return;
             }
@@ -418,10 +418,10 @@ public final class SetChanges {
             promise.check(leader);
             set.parts().engine().files().checkNotFrozen("rejoin the replica set");
             set.superseded().discardLog();
-            set.group()
-                    .become(RaftGroup.create(
-                            ReplicaSet.settings(set.parts(), set.calls()), incarnation, members.orElse(List.of())));
+            set.joinGroup(RaftGroup.create(
+                    ReplicaSet.settings(set.parts(), set.calls()), incarnation, members.orElse(List.of())));
             set.superseded().clear();
+            promise.withdraw(leader);
         } finally {
             changing.unlock();
         }

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.replication.raft.RaftTimes;
+import io.ostraka.wire.transport.HostAddresses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +37,6 @@ import org.bson.types.ObjectId;
  * @param settings as given; most have no meaning here
  */
 public record SetConfig(String name, int version, long term, List<Member> members, BsonDocument settings) {
-    private static final int DEFAULT_PORT = 27017;
     private static final String ELECTION_TIMEOUT = "electionTimeoutMillis";
     private static final int SHOWN_ELECTION_TIMEOUT = 10_000;
     private static final String SET_ID = "replicaSetId";
@@ -301,7 +301,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
         if (given.isEmpty() || colon == 0) {
             throw invalid("a member needs a host, as host:port");
         }
-        return colon < 0 || given.endsWith("]") ? given + ":" + DEFAULT_PORT : given;
+        return HostAddresses.withDefaultPort(given);
     }
 
     private static CommandException invalid(String why) {

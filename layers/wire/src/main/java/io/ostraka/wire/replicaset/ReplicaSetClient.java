@@ -12,6 +12,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.StartedCommand;
+import io.ostraka.wire.transport.HostAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +59,11 @@ public final class ReplicaSetClient {
     }
 
     public static List<String> hostsOf(String connectionString) {
-        return List.of(
-                connectionString.substring(connectionString.indexOf('/') + 1).split(","));
+        return Stream.of(connectionString
+                        .substring(connectionString.indexOf('/') + 1)
+                        .split(","))
+                .map(HostAddresses::withDefaultPort)
+                .toList();
     }
 
     /** Returns the members in a {@code hello} reply. Those with priority 0 serve reads, and can be the only survivors. */

@@ -11,7 +11,21 @@ import org.jspecify.annotations.NullMarked;
 /** Builds and compares addresses of the form {@code host:port}. */
 @NullMarked
 public final class HostAddresses {
+    static final int MAX_PORT = 65_535;
+    private static final int DEFAULT_PORT = 27_017;
+
     private HostAddresses() {}
+
+    /** Adds MongoDB's default port to an address that has none. */
+    public static String withDefaultPort(String address) {
+        return !address.contains(":") || address.endsWith("]") ? address + ":" + DEFAULT_PORT : address;
+    }
+
+    /** Whether drivers can parse an address as one host and its port. Resolves no name. */
+    public static boolean isWellFormed(String address) {
+        return address.matches("(?U)([^\\s,/:@\\[\\]]+|\\[[^\\s,/\\[\\]]+]):0*[1-9][0-9]{0,4}")
+                && Integer.parseInt(port(address)) <= MAX_PORT;
+    }
 
     /** Puts an IPv6 host in brackets, as drivers require. */
     public static String of(String host, int port) {
@@ -55,7 +69,8 @@ public final class HostAddresses {
         }
     }
 
-    private static String host(String address) {
+    /** Returns an address without its port. */
+    public static String host(String address) {
         int colon = address.lastIndexOf(':');
         return colon < 0 ? address : address.substring(0, colon);
     }

@@ -44,6 +44,9 @@ public final class Sockets implements Transport {
         } catch (NumberFormatException bad) {
             throw new IOException("'" + address + "' has no port number", bad);
         }
+        if (port < 0 || port > HostAddresses.MAX_PORT) {
+            throw new IOException("'" + address + "' has a port number out of range");
+        }
         Socket socket = new Socket();
         try {
             int timeoutMillis = Math.clamp(within.toMillis(), 1, Integer.MAX_VALUE);

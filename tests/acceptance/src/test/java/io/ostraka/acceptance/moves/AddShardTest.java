@@ -116,6 +116,7 @@ class AddShardTest {
         assertThat(refusal("config/" + cluster.configServer()))
                 .as("a config server")
                 .isEqualTo(20);
+        assertThat(refusal("wrong/127.0.0.1:65536")).as("port out of range").isEqualTo(96);
         assertThat(refusal("")).as("nothing").isEqualTo(9);
         assertThat(refusal("wrong/")).as("no host").isEqualTo(9);
         assertThat(admin.refusal(new Document("addShard", "wrong/" + shard.getFirst()).append("maxSize", 1)))

@@ -172,6 +172,26 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
+    void aForcedConfigurationEndsMaintenanceOnlyOnTheNewPrimary() {
+        List<Node> nodes = start(3);
+        List<Node> survivors = nodes.subList(1, 3);
+        survivors.forEach(node -> node.admin().run("{replSetMaintenance: true}"));
+        nodes.getFirst().close();
+        Document config =
+                ReplicaSets.config(1, nodes.get(1).address(), nodes.get(2).address());
+        config.getList("members", Document.class).getLast().put("priority", 1);
+        nodes.get(1).admin().run(new Document("replSetReconfig", config).append("force", true));
+        Awaiting.await(() ->
+                survivors.stream().anyMatch(node -> node.process().member().isLeader()));
+        assertThat(survivors).allSatisfy(node -> {
+            var member = node.process().member();
+            assertThat(member.set().maintained()).isEqualTo(member.isLeader() ? 0 : 1);
+            assertThat(member.set().raft().orElseThrow().isFrozen()).isEqualTo(!member.isLeader());
+        });
+    }
+
+    @Test
     void aWholeClusterMovesToNewAddresses() {
         List<Node> config = members.replicaSet(Kind.CONFIG, root.resolve("config"), 2);
         List<Node> shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), 3);

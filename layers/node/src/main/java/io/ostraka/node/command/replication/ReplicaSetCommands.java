@@ -168,7 +168,7 @@ public final class ReplicaSetCommands {
     private Optional<SetConfig> initiate(Fields fields) {
         fields.ignoreUnknown();
         return fields.own() instanceof BsonDocument given && !given.isEmpty()
-                ? Optional.of(SetConfig.given(given))
+                ? Optional.of(ConfigValidator.parse(given))
                 : Optional.empty();
     }
 
@@ -176,7 +176,7 @@ public final class ReplicaSetCommands {
         set.standalone().checkReplicated();
         set.changes().initiate(config, operation);
         set.group().tell();
-        return warn(config.map(SetConfig::warnings).orElse(List.of()), new BsonDocument());
+        return warn(config.map(ConfigValidator::warnings).orElse(List.of()), new BsonDocument());
     }
 
     private static BsonDocument warn(List<String> warnings, BsonDocument reply) {
@@ -226,13 +226,14 @@ public final class ReplicaSetCommands {
     }
 
     private Reconfig reconfig(Fields fields) {
-        return new Reconfig(SetConfig.given(fields.requiredOwnDocument().toBson()), fields.bool("force", false));
+        return new Reconfig(ConfigValidator.parse(fields.requiredOwnDocument().toBson()), fields.bool("force", false));
     }
 
     private BsonDocument reconfig(Reconfig request, Operation operation) {
         set.standalone().checkInitiated();
         return warn(
-                request.config().warnings(), set.changes().reconfigure(request.config(), request.force(), operation));
+                ConfigValidator.warnings(request.config()),
+                set.changes().reconfigure(request.config(), request.force(), operation));
     }
 
     private static StepDown stepDown(Fields fields) {

@@ -68,9 +68,9 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         String target = fields.ownString();
         int slash = target.indexOf('/');
-        List<String> hosts = Arrays.asList(target.substring(slash + 1).split(","));
+        List<String> hosts = ReplicaSetClient.hostsOf(target);
         for (String host : hosts) {
-            if (host.isEmpty() || host.indexOf(':') <= 0) {
+            if (host.startsWith(":")) {
                 throw ErrorCode.FAILED_TO_PARSE.because(
                         "Invalid shard address '%s'; expected set/host:port,host:port", target);
             }
