@@ -74,7 +74,7 @@ public final class DiskMaintenance implements AutoCloseable {
         this.freeBytes = freeBytes;
         this.clock = clock;
         reclaimer = new SpaceReclaimer(engine, machine, views, clock);
-        scrubber = new Scrubber(engine.files(), machine, () -> set.raft().map(RaftGroup::files), clock);
+        scrubber = new Scrubber(engine.files(), machine, set::raft, clock);
         operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
         plannedNanos = clock.nanos();
         checkpointNanos = plannedNanos;

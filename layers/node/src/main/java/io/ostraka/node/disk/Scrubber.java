@@ -4,6 +4,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.RaftFiles;
+import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.StoreFiles;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class Scrubber {
 
     private final StoreFiles files;
     private final ReplicatedState state;
-    private final Supplier<Optional<RaftFiles>> raft;
+    private final Supplier<Optional<RaftGroup>> raft;
     private final Clock clock;
     private final Deque<Target> remaining = new ArrayDeque<>();
     private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
@@ -60,7 +61,7 @@ public final class Scrubber {
     private long debtBytes = MIN_PASS_BYTES;
     private long passBytes;
 
-    Scrubber(StoreFiles files, ReplicatedState state, Supplier<Optional<RaftFiles>> raft, Clock clock) {
+    Scrubber(StoreFiles files, ReplicatedState state, Supplier<Optional<RaftGroup>> raft, Clock clock) {
         this.files = files;
         this.state = state;
         this.raft = raft;
@@ -93,7 +94,11 @@ public final class Scrubber {
         }
         if (remaining.isEmpty()) {
             debtBytes += Math.max(0, MIN_PASS_BYTES - passBytes);
-            damaged.removeIf(file -> !isInUse(file));
+            for (Path file : List.copyOf(damaged)) {
+                if (!isInUse(file)) {
+                    damaged.remove(file);
+                }
+            }
             passes.incrementAndGet();
         }
     }
@@ -101,22 +106,34 @@ public final class Scrubber {
     private void startPass() throws IOException {
         List<Target> targets = new ArrayList<>();
         files.tables().forEach(table -> targets.add(new Target(table, TableFiles::verifyUnmapped)));
-        Optional<RaftFiles> log = raft.get();
+        Optional<RaftFiles> log = raft.get().map(RaftGroup::files);
         if (log.isPresent()) {
             log.get().closedSegments().forEach(segment -> targets.add(new Target(segment, RaftFiles::verifySegment)));
             for (Path file : log.get().checkpointFiles()) {
-                if (file.endsWith("CURRENT") || files.isObsoleteTable(file)) {
+                if (file.endsWith("CURRENT") || files.isObsoleteTable(file) || damaged.contains(file)) {
                     targets.add(new Target(file, state::verifySaved));
                 }
             }
         }
+        missingRaftFiles().forEach(file -> targets.add(new Target(file, this::verifyNotMissing)));
         // A member that restarts often must not verify only the first files.
         Collections.rotate(targets, (int) clock.wallMillis());
         remaining.addAll(targets);
         passBytes = 0;
     }
 
-    private void verify(Target target) {
+    private List<Path> missingRaftFiles() throws IOException {
+        Optional<RaftGroup> group = raft.get();
+        return group.isPresent() ? group.get().missingFiles() : List.of();
+    }
+
+    private void verifyNotMissing(Path file) throws IOException {
+        if (missingRaftFiles().contains(file)) {
+            throw new IOException("the file is missing");
+        }
+    }
+
+    private void verify(Target target) throws IOException {
         Path file = target.file();
         long size = file.toFile().length();
         debtBytes += size;
@@ -139,8 +156,10 @@ public final class Scrubber {
     }
 
     /** Compaction and log truncation delete files during a pass. */
-    private boolean isInUse(Path file) {
-        return file.startsWith(files.directory()) ? files.tables().contains(file) : Files.exists(file);
+    private boolean isInUse(Path file) throws IOException {
+        return file.startsWith(files.directory())
+                ? files.tables().contains(file)
+                : Files.exists(file) || missingRaftFiles().contains(file);
     }
 
     /** Returns {@code serverStatus().scrub}. */

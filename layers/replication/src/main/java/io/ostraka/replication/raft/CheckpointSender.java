@@ -77,7 +77,19 @@ final class CheckpointSender {
         appender.triggerHeartbeat();
     }
 
+    /** Requests another checkpoint, unless this one is unreadable only because a newer one has replaced it. */
+    private IOException unreadable(IOException cause) {
+        if (checkpoint.equals(appender.getServer().getStateMachine().getLatestSnapshot())) {
+            context.renewal().request(String.valueOf(cause.getMessage()));
+        }
+        return cause;
+    }
+
     private void sendFiles() throws IOException {
+        List<Path> missing = Checkpoints.missingFiles(checkpoint);
+        if (!missing.isEmpty()) {
+            throw unreadable(new IOException(missing.getFirst() + " is missing"));
+        }
         InstallSnapshotRequestProto tables = listTables();
         Set<String> kept = resume(tables);
         List<FileInfo> files = checkpoint.getFiles().stream()
@@ -86,7 +98,11 @@ final class CheckpointSender {
         for (InstallSnapshotRequestProto request : appender.newInstallSnapshotRequests(
                 transfer, new FileListSnapshotInfo(files, checkpoint.getTermIndex()))) {
             SnapshotChunkProto chunk = request.getSnapshotChunk();
-            context.files().verifyOutgoing(chunk);
+            try {
+                context.files().verifyOutgoing(chunk);
+            } catch (IOException e) {
+                throw unreadable(e);
+            }
             channel.window().await();
             receive(chunk.getDone() || !started);
             if (needless) {

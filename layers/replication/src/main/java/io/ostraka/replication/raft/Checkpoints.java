@@ -1,10 +1,10 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -32,6 +35,9 @@ final class Checkpoints implements StateMachineStorage {
     private static final Pattern NAME = Pattern.compile("checkpoint_(\\d+)_(\\d+)");
     private static final String UNFINISHED = "unfinished";
 
+    /** Names a checkpoint's files, so that an incomplete one is never sent. Earlier releases do not write it. */
+    private static final String FILE_LIST = "ostraka.files";
+
     /** A checkpoint keeps deleted table files on disk. {@link LogRetention} defers the next one during a transfer. */
     private static final int KEPT = 1;
 
@@ -41,13 +47,23 @@ final class Checkpoints implements StateMachineStorage {
     /** One saved state; its files do not change. */
     record Checkpoint(TermIndex at, Path path) {}
 
-    private static final class Latest {
-        private final Checkpoint checkpoint;
-        /** Looked up once: Ratis asks for each message it sends. */
-        private volatile SnapshotInfo files;
-
-        Latest(Checkpoint checkpoint) {
-            this.checkpoint = checkpoint;
+    private record Latest(Checkpoint checkpoint, SnapshotInfo files) {
+        static Latest of(Checkpoint checkpoint) throws IOException {
+            Set<Path> files = new TreeSet<>(Directories.list(checkpoint.path(), ".*"));
+            Path list = checkpoint.path().resolve(FILE_LIST);
+            if (files.contains(list)) {
+                CheckedFile.read(list)
+                        .orElse("")
+                        .lines()
+                        .map(checkpoint.path()::resolve)
+                        .forEach(files::add);
+            } else if (files.isEmpty()) {
+                files.add(list); // An emptied directory must count as incomplete too.
+            }
+            // No digest: Ratis computes it while it sends.
+            List<FileInfo> infos =
+                    files.stream().map(file -> new FileInfo(file, null)).toList();
+            return new Latest(checkpoint, new FileListSnapshotInfo(infos, checkpoint.at()));
         }
     }
 
@@ -61,7 +77,7 @@ final class Checkpoints implements StateMachineStorage {
     void find() throws IOException {
         Files.createDirectories(folder);
         List<Checkpoint> all = list(folder);
-        latest = all.isEmpty() ? null : new Latest(all.getLast());
+        latest = all.isEmpty() ? null : Latest.of(all.getLast());
     }
 
     Optional<Checkpoint> latest() {
@@ -76,12 +92,21 @@ final class Checkpoints implements StateMachineStorage {
         Directories.delete(folder.resolve(UNFINISHED + ".tmp"));
         Path unfinished = folder.resolve(UNFINISHED);
         Directories.delete(unfinished);
+        if (Files.notExists(folder)) {
+            Files.createDirectory(folder);
+            Durable.sync(folder.getParent());
+        }
         save.accept(unfinished);
+        CheckedFile.replace(
+                unfinished.resolve(FILE_LIST),
+                Directories.list(unfinished, ".*").stream()
+                        .map(file -> file.getFileName().toString())
+                        .collect(Collectors.joining("\n")));
         Path path = folder.resolve("checkpoint_" + at.getTerm() + "_" + at.getIndex());
 
         Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
         Durable.sync(folder);
-        latest = new Latest(new Checkpoint(at, path));
+        latest = Latest.of(new Checkpoint(at, path));
     }
 
     static List<Checkpoint> list(Path folder) throws IOException {
@@ -106,19 +131,15 @@ final class Checkpoints implements StateMachineStorage {
     @Override
     public SnapshotInfo getLatestSnapshot() {
         Latest now = latest;
-        if (now == null || now.files != null) {
-            return now == null ? null : now.files;
-        }
-        try (Stream<Path> walk = Files.walk(now.checkpoint.path())) {
-            // No digest: Ratis computes it while it sends.
-            List<FileInfo> infos = walk.filter(Files::isRegularFile)
-                    .map(file -> new FileInfo(file, null))
-                    .toList();
-            now.files = new FileListSnapshotInfo(infos, now.checkpoint.at());
-            return now.files;
-        } catch (IOException | UncheckedIOException gone) {
-            return null; // a newer one has taken its place; asked again soon
-        }
+        return now == null ? null : now.files;
+    }
+
+    /** Returns the files that a checkpoint has lost. */
+    static List<Path> missingFiles(SnapshotInfo checkpoint) {
+        return checkpoint.getFiles().stream()
+                .map(FileInfo::getPath)
+                .filter(Files::notExists)
+                .toList();
     }
 
     @Override

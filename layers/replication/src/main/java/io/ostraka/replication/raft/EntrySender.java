@@ -13,6 +13,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.NullMarked;
 
 /** Pipelines log entries to a follower over one channel. The follower's next index counts acknowledged entries only. Not thread-safe. */
@@ -83,7 +84,13 @@ final class EntrySender {
         for (long index = first;
                 index < log.getNextIndex() && bytes < MAX_REQUEST_BYTES && growth < MAX_GROWTH_BYTES;
                 index++) {
-            LogEntryProto entry = log.get(index);
+            LogEntryProto entry;
+            try {
+                entry = log.get(index);
+            } catch (RaftLogIOException e) {
+                appender.markUnreadable(index, e);
+                throw e;
+            }
             if (entry == null) {
                 throw new IOException("The log no longer has entry " + index);
             }

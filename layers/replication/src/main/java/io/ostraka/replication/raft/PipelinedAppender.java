@@ -3,6 +3,7 @@ package io.ostraka.replication.raft;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -45,6 +46,9 @@ final class PipelinedAppender implements LogAppender {
     private volatile @Nullable FollowerChannel channel;
     private volatile boolean progressing;
     private volatile boolean refused;
+
+    /** The last entry that could not be read from the log. Only the sending thread uses it. */
+    private long unreadableIndex = RaftLog.INVALID_LOG_INDEX;
 
     PipelinedAppender(LogAppender requests, RaftContext context) {
         this.requests = requests;
@@ -101,12 +105,33 @@ final class PipelinedAppender implements LogAppender {
         EntrySender entries = new EntrySender(this, opened, context);
         while (isRunning()) {
             entries.receive();
-            SnapshotInfo checkpoint = entries.isIdle() ? shouldInstallSnapshot() : null;
+            SnapshotInfo checkpoint = entries.isIdle() ? neededCheckpoint() : null;
             if (checkpoint != null) {
                 new CheckpointSender(this, opened, context, checkpoint).send();
             } else if (work.tryAcquire(entries.send(), TimeUnit.NANOSECONDS)) {
                 work.drainPermits();
             }
+        }
+    }
+
+    private @Nullable SnapshotInfo neededCheckpoint() {
+        SnapshotInfo replacement = follower.getNextIndex() <= unreadableIndex ? checkpointWith(unreadableIndex) : null;
+        return replacement != null ? replacement : shouldInstallSnapshot();
+    }
+
+    private @Nullable SnapshotInfo checkpointWith(long index) {
+        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+        return latest != null && latest.getIndex() >= index ? latest : null;
+    }
+
+    /** Arranges for the follower to get a checkpoint in place of an entry whose segment is damaged or missing. */
+    void markUnreadable(long index, RaftLogIOException error) throws IOException {
+        unreadableIndex = index;
+        if (isRunning() && checkpointWith(index) == null) {
+            context.renewal()
+                    .request("entry " + index + " in " + context.files().segmentOf(index) + " is unreadable ("
+                            + Objects.requireNonNullElse(error.getCause(), error)
+                                    .getMessage() + ")");
         }
     }
 

@@ -17,4 +17,5 @@ record RaftContext(
         ElectionTimeout election,
         LogRetention retention,
         IncomingCheckpoint incoming,
-        RaftFiles files) {}
+        RaftFiles files,
+        CheckpointRenewal renewal) {}

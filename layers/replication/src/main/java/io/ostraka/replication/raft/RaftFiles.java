@@ -12,6 +12,7 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,6 +114,38 @@ public final class RaftFiles {
                 .filter(segment -> segment.last().isPresent())
                 .map(SegmentFile::path)
                 .toList();
+    }
+
+    /** Returns a segment name for each gap in the committed log. */
+    List<Path> missingSegments(RaftLog log) throws IOException {
+        // Both ends advance, so reading them in this order gives a range that was on disk throughout the listing.
+        long last = Math.min(log.getFlushIndex(), log.getLastCommittedIndex());
+        List<SegmentFile> segments = SegmentFile.list(group);
+        long next = log.getStartIndex();
+        if (next < 0) {
+            return List.of();
+        }
+        List<Path> missing = new ArrayList<>();
+        for (SegmentFile segment : segments) {
+            if (next < segment.first() && next <= last) {
+                missing.add(group.resolve("current", "log_" + next + "-" + (segment.first() - 1)));
+            }
+            next = Math.max(next, segment.last().orElse(last) + 1);
+        }
+        if (next <= last) {
+            missing.add(group.resolve("current", "log_inprogress_" + next));
+        }
+        return missing;
+    }
+
+    /** Returns the segment that holds an entry, or the log's directory if that segment is missing. */
+    Path segmentOf(long index) throws IOException {
+        return SegmentFile.list(group).stream()
+                .filter(segment ->
+                        segment.first() <= index && index <= segment.last().orElse(index))
+                .map(SegmentFile::path)
+                .findFirst()
+                .orElse(group.resolve("current"));
     }
 
     /** Returns the segments that the next checkpoint removes, unless a reachable follower needs them. */

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -161,7 +163,8 @@ public final class RaftGroup implements ReplicaGroup {
                 election,
                 retention,
                 incoming,
-                files);
+                files,
+                new CheckpointRenewal(this::startCheckpoint, settings.clock()));
         parameters.put(MemberRpcType.CONTEXT, context, RaftContext.class);
         RaftProperties properties = RaftConfig.properties(settings.folder(), settings.times(), settings.log());
         RaftServer.Builder builder = RaftServer.newBuilder()
@@ -391,12 +394,18 @@ public final class RaftGroup implements ReplicaGroup {
         public void applied(long bytes, long entries) {
             boolean due = bytes >= settings.log().checkpointBytes()
                     || entries >= settings.log().checkpointEntries();
-            if (due && savingAsked.compareAndSet(false, true)) {
-                saver = Thread.ofPlatform()
-                        .daemon()
-                        .name("checkpoint-" + settings.name())
-                        .start(RaftGroup.this::saveInBackground);
+            if (due) {
+                startCheckpoint();
             }
+        }
+    }
+
+    private synchronized void startCheckpoint() {
+        if (!closed && savingAsked.compareAndSet(false, true)) {
+            saver = Thread.ofPlatform()
+                    .daemon()
+                    .name("checkpoint-" + settings.name())
+                    .start(this::saveInBackground);
         }
     }
 
@@ -634,6 +643,19 @@ public final class RaftGroup implements ReplicaGroup {
 
     public RaftFiles files() {
         return files;
+    }
+
+    /** Returns the files that the committed log and the checkpoint have lost. Adjacent segments count as one. */
+    public List<Path> missingFiles() throws IOException {
+        if (closed) {
+            return List.of();
+        }
+        List<Path> missing = new ArrayList<>(files.missingSegments(division().getRaftLog()));
+        SnapshotInfo checkpoint = applier.getLatestSnapshot();
+        if (checkpoint != null) {
+            missing.addAll(Checkpoints.missingFiles(checkpoint));
+        }
+        return applier.isIdle() && Objects.equals(checkpoint, applier.getLatestSnapshot()) ? missing : List.of();
     }
 
     /** Whether the log is on disk, all committed entries are applied, and no request or checkpoint is changing files. */

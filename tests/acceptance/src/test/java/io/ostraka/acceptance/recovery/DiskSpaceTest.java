@@ -176,6 +176,21 @@ class DiskSpaceTest {
         assertScrubFindsDamage("local", "local/db");
     }
 
+    @Test
+    @Tag("long")
+    void theScrubNamesADeletedRaftSegment() throws IOException {
+        Node node = members.replicaSet(Kind.ALONE, root, 2).getFirst();
+        data(node.client()).insertOne(new Document());
+        Path segment = LocalMembers.entries(node.directory()).stream()
+                .filter(entry -> entry.toString().contains("log_inprogress"))
+                .findFirst()
+                .orElseThrow();
+        Files.delete(node.directory().resolve(segment));
+        node.admin().run("{setParameter: 1, scrubMegabytesPerSecond: 1000}");
+        Awaiting.await(() ->
+                node.admin().run("{serverStatus: 1}").get("scrub").toString().contains(segment.toString()));
+    }
+
     private void assertScrubFindsDamage(String database, String directory) throws IOException {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         node.client().getDatabase(database).getCollection("c").insertMany(documents(0, 100, 5_000));
