@@ -349,6 +349,7 @@ public final class ConfigServer implements AutoCloseable {
         all.add(adding);
         all.addAll(new DrainCommands(services, new ShardDrainer(services, moves, balancer), adding, transitions).all());
         all.add(RejoinCheck.command(services.catalog()));
+        all.replaceAll(ShardOutageReporter::of);
         return ClusterIdReporter.around(all, () -> clusterId);
     }
 

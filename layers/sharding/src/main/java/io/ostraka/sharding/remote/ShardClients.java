@@ -16,12 +16,16 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Keeps one replica set client per shard, and replaces it when the catalog lists other hosts. Thread-safe. */
 @NullMarked
 public final class ShardClients implements ShardCaller {
+
+    /** Names the shard in an error that would otherwise look like the calling process's own failover. */
+    public static final String UNAVAILABLE_FIELD = "unavailableShard";
 
     /** Longer than the interval at which a retried call fails. */
     private static final long OUTAGE_MEMORY_MILLIS = 90_000;
@@ -57,6 +61,9 @@ public final class ShardClients implements ShardCaller {
                         new Outage(
                                 "shard '" + shard + "' is unavailable (" + error.getMessage() + ")",
                                 Deadline.in(deadline.clock(), OUTAGE_MEMORY_MILLIS)));
+                if (!shard.equals(ShardId.CONFIG)) {
+                    throw error.with(new BsonDocument(UNAVAILABLE_FIELD, new BsonString(shard.name())));
+                }
             }
             throw error;
         }

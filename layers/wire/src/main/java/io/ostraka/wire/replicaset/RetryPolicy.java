@@ -21,7 +21,8 @@ public enum RetryPolicy {
     /** Marks the error reply of a detached replica set. */
     public static final String DETACHED_FIELD = "detached";
 
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
+    /** How long a request waits for a primary. */
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
 
     /** Long enough for a process to restart. After it, reads with {@code allowPartialResults} skip the shard. */
     private static final Duration ALL_DOWN_TIMEOUT = Duration.ofSeconds(3);
