@@ -13,6 +13,7 @@ import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
+import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -65,7 +66,19 @@ public final class ConfigLink {
      *     answer comes in time; what {@link #call} throws
      */
     public BsonDocument ask(BsonDocument question, Operation operation) {
-        return ConfigRequests.withTimeout(operation, deadline -> call(question, deadline));
+        return ConfigRequests.withTimeout(operation, deadline -> {
+            Deadline election = Deadline.in(deadline.clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+            try {
+                return call(question, deadline);
+            } catch (CommandException e) {
+                if (e.code().kind() != ErrorCode.Kind.FAILOVER || !election.hasPassed()) {
+                    throw e;
+                }
+                // A router would take this error for this shard's failover and resend forever, so use up the timeout.
+                operation.checkAlive();
+                return call(question, deadline);
+            }
+        });
     }
 
     /**

@@ -9,14 +9,35 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A command that the config servers cannot start without a shard's primary fails instead of waiting forever. */
+/** A request that indirectly needs a replica set without a primary fails instead of waiting forever. */
 @NullMarked
 @Tag("long")
-class ShardWithoutPrimaryTest {
+class NoPrimaryTest {
+    private static void stopMajority(EmbeddedCluster cluster, String set) {
+        String primary = cluster.faults().primary(set);
+        cluster.faults().stop(set + (primary.endsWith("/0") ? "/1" : "/0"));
+        cluster.faults().stop(primary);
+    }
+
+    @Test
+    void aShardReportsTheConfigServers() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withMembers(3));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            ReplicaSets.data(client).insertOne(new Document());
+            stopMajority(cluster, "config");
+            cluster.faults().stepDown("shard0");
+            assertThatThrownBy(
+                            () -> client.getDatabase("d").runCommand(Document.parse("{find: 'c', maxTimeMS: 90000}")))
+                    .hasMessageContaining("ConfigServerUnreachable");
+        }
+    }
+
     @Test
     void theErrorNamesTheShard() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(
@@ -24,9 +45,7 @@ class ShardWithoutPrimaryTest {
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             Admin router = new Admin(client);
             router.run("{shardCollection: 'd.c', key: {_id: 1}}");
-            String primary = cluster.faults().primary("shard0");
-            cluster.faults().stop(primary.endsWith("/0") ? "shard0/1" : "shard0/0");
-            cluster.faults().stop(primary);
+            stopMajority(cluster, "shard0");
             Stream.of(
                             "balancerCollectionStatus: 'd.c'",
                             "split: 'd.c', find: {_id: 1}",
