@@ -42,7 +42,8 @@ public final class DamagedMember {
 
     private static final String KEPT = "ostraka.damaged";
     private static final String MOVING = "ostraka.damaged.tmp";
-    private static final String REPLICATED_FILES = "db|raft|ostraka\\.(applied|created|hosts|checkpoints|entry-.*)";
+    private static final String REPLICATED_FILES =
+            "db(\\.previous|\\.next)?|raft|ostraka\\.(applied|created|hosts|checkpoints|entry-.*)";
     private static final long ELECTION_WAIT_MILLIS = 15_000;
 
     /** Errors of the host, which a resync would not cure. */

@@ -101,6 +101,27 @@ class MemberReplacementTest {
 
     @Test
     @Tag("long")
+    void aMemberThatFailsToRestoreItsCheckpointIsResynced() throws IOException {
+        List<Node> nodes = start(3);
+        Node damaged = nodes.getLast();
+        Awaiting.await(() -> Files.exists(damaged.directory().resolve("ostraka.hosts")));
+        Path older = LocalMembers.crashImage(damaged.process(), root.resolve("older"));
+        data(nodes.getFirst().client()).insertMany(documents(100, 110, 10));
+        awaitCopy(nodes.getFirst(), damaged);
+        var group = damaged.process().member().set().raft().orElseThrow();
+        group.save().join();
+        damaged.close();
+        LocalMembers.copy(older.resolve("db"), damaged.directory().resolve("db"));
+        for (Path file : group.files().checkpointFiles()) {
+            if (file.toString().endsWith(".sst")) {
+                Files.delete(file);
+            }
+        }
+        awaitCopy(nodes.getFirst(), members.restart(damaged));
+    }
+
+    @Test
+    @Tag("long")
     void aDamagedMemberIsResyncedAfterItsHostNameChangedButACopyIsNot() throws IOException {
         List<Node> nodes = start(3);
         Node damaged = nodes.getLast();
