@@ -3,6 +3,7 @@ package io.ostraka.acceptance.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.WriteConcern;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -28,12 +29,13 @@ class ConfigValidationTest {
                     "{horizons: {a: 'a.test:1:1'}}",
                     "{horizons: {a: ' a.test:1'}}",
                     "{horizons: {a: 'a.test,b.test'}}",
-                    "{horizons: {a: 'tcp://a.test:1'}}",
-                    "{horizons: 'a.test:1'}",
-                    "{tags: [{site: 'a'}]}",
-                    "{hidden: 'true'}")) {
+                    "{horizons: {a: 'tcp://a.test:1'}}")) {
                 assertThatThrownBy(() -> force(node, member, "{}"), member)
                         .hasMessageContaining("InvalidReplicaSetConfig");
+            }
+            assertThat(node.admin().run("{hello: 1}")).containsEntry("setVersion", 1);
+            for (String member : List.of("{horizons: 'a.test:1'}", "{tags: [{site: 'a'}]}", "{hidden: 'true'}")) {
+                assertThat(force(node, member, "{}")).as(member).containsKey("warnings");
             }
             for (String settings : List.of(
                     "[]",
@@ -41,10 +43,17 @@ class ConfigValidationTest {
                     "{getLastErrorModes: 1}",
                     "{getLastErrorModes: {m: {site: '2'}}}",
                     "{getLastErrorModes: {m: {site: 0}}}")) {
-                assertThatThrownBy(() -> force(node, "{}", settings), settings)
-                        .hasMessageContaining("InvalidReplicaSetConfig");
+                assertThat(force(node, "{}", settings)).as(settings).containsKey("warnings");
+                Document stored = node.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+                node.admin()
+                        .run(new Document(
+                                "replSetReconfig", stored.append("version", stored.getInteger("version") + 1)));
             }
-            assertThat(node.admin().run("{hello: 1}")).containsEntry("setVersion", 1);
+            var tagged = ReplicaSets.data(node.client()).withWriteConcern(new WriteConcern("m"));
+            force(node, "{}", "{getLastErrorModes: null}");
+            assertThatThrownBy(() -> tagged.insertOne(new Document())).hasMessageContaining("No write concern mode");
+            force(node, "{}", "{getLastErrorModes: {m: {site: '2'}}}");
+            assertThatThrownBy(() -> tagged.insertOne(new Document())).hasMessageContaining("must be numbers");
 
             assertThat(force(node, "{horizons: {a: 'a_1.test'}, tags: null, hidden: 0}", "null"))
                     .doesNotContainKey("warnings");

@@ -6,32 +6,32 @@ import io.ostraka.node.set.SetConfig;
 import io.ostraka.wire.transport.HostAddresses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks the addresses and field types of a client's replica set configuration. A stored one loads without these checks. */
+/** A client's replica set configuration and its warnings. Fields of the wrong type only warn, because earlier releases accept them. */
 @NullMarked
 final class ConfigValidator {
-    private ConfigValidator() {}
+    private final SetConfig config;
+    private final List<String> warnings;
 
-    /** Returns the configuration, or throws InvalidReplicaSetConfig. */
-    static SetConfig parse(BsonDocument document) {
-        SetConfig config = SetConfig.given(document);
+    /** Parses a configuration, or throws as {@link SetConfig#given} does. */
+    ConfigValidator(BsonDocument document) {
+        config = SetConfig.given(document);
+        warnings = new ArrayList<>(config.warnings());
         checkDocuments(document, "settings");
         checkBooleans(document, "configsvr", "writeConcernMajorityJournalDefault");
         for (BsonValue member : document.getArray("members")) {
             checkDocuments(member.asDocument(), "tags", "horizons");
             checkBooleans(member.asDocument(), "arbiterOnly", "hidden");
         }
-        for (SetConfig.Member member : config.members()) {
-            checkAddress(member.host());
-            member.horizons().keySet().forEach(horizon -> checkAddress(member.hostIn(horizon)));
-        }
         BsonDocument settings = config.settings();
-        checkDocuments(settings, "getLastErrorDefaults");
+        checkDocuments(settings, "getLastErrorDefaults", "getLastErrorModes");
         checkBooleans(settings, "chainingAllowed");
         checkType(
                 settings,
@@ -39,36 +39,47 @@ final class ConfigValidator {
                 BsonNumber.class::isInstance,
                 "catchUpTimeoutMillis",
                 "catchUpTakeoverDelayMillis");
-        if (!(settings.get("getLastErrorModes", new BsonDocument()) instanceof BsonDocument modes)
-                || !modes.values().stream().allMatch(ConfigValidator::isTagMode)) {
-            throw INVALID_REPLICA_SET_CONFIG.because(
+        if (settings.get("getLastErrorModes") instanceof BsonDocument modes
+                && !modes.values().stream().allMatch(ConfigValidator::isTagMode)) {
+            warnings.add(
                     "settings.getLastErrorModes must give each mode positive tag counts, as in {twoSites: {site: 2}}");
+        }
+        config.members().forEach(this::checkHorizons);
+    }
+
+    /** Returns the configuration, unless it adds a malformed address. That would make drivers reject every member's {@code hello}. */
+    SetConfig checkedAgainst(Optional<SetConfig> current) {
+        List<String> existing = current.map(ConfigValidator::addresses).orElse(List.of());
+        for (String address : addresses(config)) {
+            if (!HostAddresses.isWellFormed(address) && !existing.contains(address)) {
+                throw INVALID_REPLICA_SET_CONFIG.because(
+                        "Invalid member address '%s'. Expected host:port or [IPv6]:port, with a port of 1 to 65535.",
+                        address);
+            }
         }
         return config;
     }
 
-    /** Describes the settings that have no effect, and the horizons that no client can select. */
-    static List<String> warnings(SetConfig config) {
-        List<String> warnings = new ArrayList<>(config.warnings());
-        for (SetConfig.Member member : config.members()) {
-            for (String horizon : member.horizons().keySet()) {
-                String name = HostAddresses.host(member.hostIn(horizon));
-                if (name.matches("[\\d.]+|\\[.*") || !member.horizonOf(name).equals(horizon)) {
-                    warnings.add(
-                            "Horizon '" + horizon + "' of " + member.host()
-                                    + " needs a DNS name of its own: clients select it by TLS server name, not by IP address or port");
-                }
-            }
-        }
-        return warnings;
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
-    /** One address that a driver cannot parse makes it reject every member's {@code hello}. */
-    private static void checkAddress(String address) {
-        if (!HostAddresses.isWellFormed(address)) {
-            throw INVALID_REPLICA_SET_CONFIG.because(
-                    "Invalid member address '%s'. Expected host:port or [IPv6]:port, with a port of 1 to 65535.",
-                    address);
+    private static List<String> addresses(SetConfig of) {
+        return of.members().stream()
+                .flatMap(member -> Stream.concat(
+                        Stream.of(member.host()),
+                        member.horizons().keySet().stream().map(member::hostIn)))
+                .toList();
+    }
+
+    private void checkHorizons(SetConfig.Member member) {
+        for (String horizon : member.horizons().keySet()) {
+            String name = HostAddresses.host(member.hostIn(horizon));
+            if (name.matches("[\\d.]+|\\[.*") || !member.horizonOf(name).equals(horizon)) {
+                warnings.add(
+                        "Horizon '" + horizon + "' of " + member.host()
+                                + " needs a DNS name of its own: clients select it by TLS server name, not by IP address or port");
+            }
         }
     }
 
@@ -78,19 +89,19 @@ final class ConfigValidator {
                         .allMatch(count -> count instanceof BsonNumber number && number.doubleValue() >= 1);
     }
 
-    private static void checkDocuments(BsonDocument parent, String... fields) {
+    private void checkDocuments(BsonDocument parent, String... fields) {
         checkType(parent, "a document", BsonValue::isDocument, fields);
     }
 
-    private static void checkBooleans(BsonDocument parent, String... fields) {
+    private void checkBooleans(BsonDocument parent, String... fields) {
         checkType(parent, "a boolean", value -> value.isBoolean() || value instanceof BsonNumber, fields);
     }
 
-    private static void checkType(BsonDocument parent, String type, Predicate<BsonValue> matches, String... fields) {
+    private void checkType(BsonDocument parent, String type, Predicate<BsonValue> matches, String... fields) {
         for (String field : fields) {
             BsonValue value = parent.get(field);
             if (value != null && !value.isNull() && !matches.test(value)) {
-                throw INVALID_REPLICA_SET_CONFIG.because("'%s' must be %s in a replica set configuration", field, type);
+                warnings.add("'" + field + "' is ignored: it must be " + type);
             }
         }
     }

@@ -69,7 +69,7 @@ public final class ReplicaSetCommands {
 
     private static final int OPLOG_MEGABYTES_MAX = 1 << 30;
 
-    private record Reconfig(SetConfig config, boolean force) {}
+    private record Reconfig(ConfigValidator config, boolean force) {}
 
     private record StepDown(long seconds, long catchUpSeconds, boolean force) {}
 
@@ -165,16 +165,16 @@ public final class ReplicaSetCommands {
                         .handle((request, _) -> set.about(request.expected())));
     }
 
-    private Optional<SetConfig> initiate(Fields fields) {
+    private Optional<ConfigValidator> initiate(Fields fields) {
         fields.ignoreUnknown();
         return fields.own() instanceof BsonDocument given && !given.isEmpty()
-                ? Optional.of(ConfigValidator.parse(given))
+                ? Optional.of(new ConfigValidator(given))
                 : Optional.empty();
     }
 
-    private BsonDocument initiate(Optional<SetConfig> config, Operation operation) {
+    private BsonDocument initiate(Optional<ConfigValidator> config, Operation operation) {
         set.standalone().checkReplicated();
-        set.changes().initiate(config, operation);
+        set.changes().initiate(config.map(given -> given.checkedAgainst(set.config())), operation);
         set.group().tell();
         return warn(config.map(ConfigValidator::warnings).orElse(List.of()), new BsonDocument());
     }
@@ -226,14 +226,14 @@ public final class ReplicaSetCommands {
     }
 
     private Reconfig reconfig(Fields fields) {
-        return new Reconfig(ConfigValidator.parse(fields.requiredOwnDocument().toBson()), fields.bool("force", false));
+        return new Reconfig(new ConfigValidator(fields.requiredOwnDocument().toBson()), fields.bool("force", false));
     }
 
     private BsonDocument reconfig(Reconfig request, Operation operation) {
         set.standalone().checkInitiated();
         return warn(
-                ConfigValidator.warnings(request.config()),
-                set.changes().reconfigure(request.config(), request.force(), operation));
+                request.config().warnings(),
+                set.changes().reconfigure(request.config().checkedAgainst(set.config()), request.force(), operation));
     }
 
     private static StepDown stepDown(Fields fields) {

@@ -81,15 +81,17 @@ public final class WriteConcern implements WriteConcernGate.Replication {
             long wanted = w.asNumber().longValue();
             return members -> members.size() >= wanted;
         }
-        BsonValue tags = w.isDocument()
-                ? w
-                : config.settings()
-                        .getDocument("getLastErrorModes", new BsonDocument())
-                        .get(w.asString().getValue());
+        BsonDocument modes =
+                config.settings().get("getLastErrorModes") instanceof BsonDocument given ? given : new BsonDocument();
+        BsonValue tags = w.isDocument() ? w : modes.get(w.asString().getValue());
         if (!(tags instanceof BsonDocument counts)) {
             throw UNKNOWN_REPL_WRITE_CONCERN.because(
                     "No write concern mode named '%s' found in replica set configuration",
                     w.asString().getValue());
+        }
+        if (!counts.values().stream().allMatch(BsonNumber.class::isInstance)) {
+            throw UNSATISFIABLE_WRITE_CONCERN.because(
+                    "The tag counts of a write concern mode must be numbers: %s", counts.toJson());
         }
         return members -> counts.entrySet().stream()
                 .allMatch(entry -> members.stream()
