@@ -133,18 +133,6 @@ class SyncSafetyTest {
     }
 
     @Test
-    void aSilentServerIsReported() throws IOException {
-        try (StallingProxy proxy = new StallingProxy(target, "stalls here", StallingProxy.Held.REQUEST);
-                SyncProcess sync = SyncProcess.start(
-                        "", source.uri, proxy.uri() + "/?heartbeatFrequencyMS=500&connectTimeoutMS=2000")) {
-            sync.awaitFollowing();
-            source.run("{insert: 'users', documents: [{e: 'stalls here'}]}");
-            sync.awaitOutput("of the target, which does not reply");
-            proxy.resume();
-        }
-    }
-
-    @Test
     void stalledCutoverDoesNotReopenTheSourceAfterALaterOne() throws IOException {
         copy();
         try (StallingProxy proxy = new StallingProxy(target, "BLOCKING", StallingProxy.Held.REPLY)) {

@@ -2,6 +2,7 @@ package io.ostraka.sync.cli;
 
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
+import io.ostraka.sync.client.Workers;
 import io.ostraka.sync.run.SyncRun;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -13,8 +14,9 @@ import picocli.CommandLine.Command;
 final class AbortCommand extends TargetCommand {
     @Override
     boolean execute(Output output, CompletableFuture<?> stop) {
-        try (Endpoint target = Connector.connect("target", to, output)) {
-            SyncRun.abort(target, new PaceOptions().workers(stop, output), output);
+        Workers workers = new PaceOptions().workers(stop, output);
+        try (Endpoint target = Connector.connect("target", to, workers, output)) {
+            SyncRun.abort(target, workers, output);
             return true;
         }
     }

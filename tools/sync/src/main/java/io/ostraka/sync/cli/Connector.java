@@ -8,7 +8,9 @@ import com.mongodb.client.MongoClients;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
+import io.ostraka.sync.client.RequestWatchdog;
 import io.ostraka.sync.client.SyncException;
+import io.ostraka.sync.client.Workers;
 import io.ostraka.wire.tls.ClientUri;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -20,10 +22,11 @@ final class Connector {
     private Connector() {}
 
     /** Takes a connection string, or {@code @FILE} for a file that holds one. */
-    static Endpoint connect(String role, String argument, Output output) {
+    static Endpoint connect(String role, String argument, Workers workers, Output output) {
         try {
             ClientUri uri = ClientUri.read(argument);
-            return new Endpoint(role, MongoClients.create(settings(role, uri, output)));
+            return new Endpoint(
+                    role, MongoClients.create(settings(role, uri, new RequestWatchdog(role, workers, output))));
         } catch (IOException | GeneralSecurityException e) {
             throw new SyncException("Cannot read the URI file or the TLS files of the " + role + ": " + e, e);
         } catch (IllegalArgumentException e) {
@@ -34,17 +37,19 @@ final class Connector {
         }
     }
 
-    private static MongoClientSettings settings(String role, ClientUri uri, Output output) {
+    private static MongoClientSettings settings(String role, ClientUri uri, RequestWatchdog watchdog) {
         ConnectionString parsed = new ConnectionString(uri.forDriver());
         if (parsed.getReadPreference() != null && !ReadPreference.primary().equals(parsed.getReadPreference())) {
             throw new SyncException(
                     "A sync reads from the primaries. Remove readPreference from the URI of the " + role + ".");
         }
-        SilentServerWarning warning = new SilentServerWarning(role, output);
+
         MongoClientSettings.Builder settings = MongoClientSettings.builder()
                 .applyConnectionString(parsed)
-                .applyToServerSettings(server -> server.addServerMonitorListener(warning))
-                .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(warning))
+                .applyToServerSettings(server -> server.addServerMonitorListener(watchdog))
+                .applyToClusterSettings(cluster -> cluster.addClusterListener(watchdog))
+                .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(watchdog))
+                .addCommandListener(watchdog)
                 .applicationName(WriteBlock.BYPASSING_APPLICATION)
                 .readConcern(ReadConcern.DEFAULT);
         uri.tls()

@@ -46,8 +46,8 @@ abstract class PairCommand extends TargetCommand {
     final boolean execute(Output output, CompletableFuture<?> stop) {
         Scope scope = Scope.of(include, exclude, PlanFile.read(plans));
         Workers workers = pace().workers(stop, output);
-        try (Endpoint source = Connector.connect("source", from, output);
-                Endpoint target = Connector.connect("target", to, output)) {
+        try (Endpoint source = Connector.connect("source", from, workers, output);
+                Endpoint target = Connector.connect("target", to, workers, output)) {
             if (source.identity().equals(target.identity())) {
                 throw new SyncException(
                         "The source and the target are the same deployment, or one was restored from the other.");

@@ -7,11 +7,13 @@ import io.ostraka.server.process.StartRefused;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
+import io.ostraka.sync.client.Workers;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
@@ -74,7 +76,11 @@ public final class SyncTool {
                 output.result(parser.getUsageMessage().stripTrailing());
                 return 0;
             }
-            return command.execute(output, stop) ? 0 : FAILED;
+            try (ExecutorService thread = Workers.newPool(1)) {
+                return Workers.join(CompletableFuture.supplyAsync(() -> command.execute(output, stop), thread))
+                        ? 0
+                        : FAILED;
+            }
         } catch (CommandLine.ParameterException e) {
             output.warn(name + ": " + withoutUris(Failures.describe(e), arguments) + "\nRun '" + name
                     + " --help' for the options.");

@@ -5,6 +5,7 @@ import static io.ostraka.sync.client.Bsons.text;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoConnectionPoolClearedException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoInterruptedException;
 import com.mongodb.MongoSocketException;
 import com.mongodb.MongoTimeoutException;
 import java.util.Set;
@@ -55,6 +56,7 @@ public final class Failures {
     public static boolean isTransient(MongoException e) {
         return e instanceof MongoSocketException
                 || e instanceof MongoTimeoutException
+                || e instanceof MongoInterruptedException
                 || e instanceof MongoConnectionPoolClearedException
                 || e.hasErrorLabel("RetryableWriteError")
                 || e.hasErrorLabel("ResumableChangeStreamError")
@@ -77,6 +79,9 @@ public final class Failures {
     }
 
     public static String describe(Throwable failure) {
+        if (failure instanceof MongoInterruptedException) {
+            return "A server stopped replying.";
+        }
         String message = failure instanceof MongoCommandException e
                 ? e.getErrorMessage() + " (" + e.getErrorCodeName() + ")"
                 : String.valueOf(failure.getMessage());

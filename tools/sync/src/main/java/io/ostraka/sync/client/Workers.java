@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,12 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Runs work in parallel, throttles it, retries it and stops it on request. Thread-safe. */
 @NullMarked
 public final class Workers {
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    /** Longer than TCP takes to give up on a dead host, after which the write is retried. */
+    private static final Duration SILENT_WRITE_TIMEOUT = Duration.ofMinutes(20);
 
     /** Ends a run that was asked to stop. */
     public static final class StoppedException extends SyncException {
@@ -33,6 +38,8 @@ public final class Workers {
     private final Output output;
     private final AtomicLong throttledUntil = new AtomicLong(Clock.SYSTEM.nanos());
     private final AtomicLong progress = new AtomicLong();
+    private volatile Duration silentWriteTimeout = SILENT_WRITE_TIMEOUT;
+    private volatile @Nullable String failure;
 
     public Workers(int threads, double bytesPerSecond, CompletableFuture<?> stop, Output output) {
         this.threads = threads;
@@ -51,7 +58,45 @@ public final class Workers {
         }
     }
 
+    /** Returns threads whose requests the {@link RequestWatchdog} can interrupt. */
+    public static ExecutorService newPool(int threads) {
+        return Executors.newFixedThreadPool(
+                threads, Thread.ofVirtual().name("sync-worker").factory());
+    }
+
+    /** Waits for a task, and throws its own exception. */
+    public static <T> T join(CompletableFuture<T> task) {
+        try {
+            return task.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Runs urgent work, which fails if a write waits this long for a silent server. */
+    public void withSilentWriteTimeout(Duration timeout, Runnable work) {
+        silentWriteTimeout = timeout;
+        try {
+            work.run();
+        } finally {
+            silentWriteTimeout = SILENT_WRITE_TIMEOUT;
+        }
+    }
+
+    Duration silentWriteTimeout() {
+        return silentWriteTimeout;
+    }
+
+    /** Ends the run with an error at its next check. */
+    void fail(String reason) {
+        failure = reason;
+    }
+
     public void checkRunning() {
+        String reason = failure;
+        if (reason != null) {
+            throw new SyncException(reason);
+        }
         if (stop.isDone()) {
             throw new StoppedException();
         }
@@ -75,7 +120,7 @@ public final class Workers {
     /** Starts no task after a failure, and throws that failure when the running ones have ended. */
     public <T> void forEach(Collection<T> items, Consumer<T> task) {
         Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
-        try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+        try (ExecutorService pool = newPool(threads)) {
             items.forEach(item -> pool.execute(() -> {
                 try {
                     if (failures.isEmpty()) {
@@ -114,6 +159,7 @@ public final class Workers {
                 if (!Failures.isTransient(e) || Clock.SYSTEM.nanos() - since > RETRY_TIMEOUT.toNanos()) {
                     throw e;
                 }
+                checkRunning();
                 output.warn("Retrying: " + Failures.describe(e));
                 pause(RETRY_INTERVAL);
             }

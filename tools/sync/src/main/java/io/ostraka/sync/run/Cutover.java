@@ -19,9 +19,7 @@ import io.ostraka.sync.transfer.Sides;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +30,10 @@ public record Cutover(
     /** Returns when the target accepts writes. */
     public void run(Scope given) {
         sides.job(given);
+        sides.workers().withSilentWriteTimeout(maxBlock, this::continueFromStoredPhase);
+    }
+
+    private void continueFromStoredPhase() {
         try (Lease lease = Lease.acquire(sides.store(), sides.workers(), true)
                 .orElseThrow(() -> new SyncException("Another cutover is running, or the sync did not hand over."))) {
             Job job = sides.workers().retry(sides.store()::requireJob);
@@ -82,7 +84,7 @@ public record Cutover(
     /** Leaves the source blocked and equal to the target, or else open. Returns when the block began. */
     private long drain(Job job, Lease lease) {
         try (Drain drain = new Drain(sides, job, lease);
-                ExecutorService thread = Executors.newSingleThreadExecutor()) {
+                ExecutorService thread = Workers.newPool(1)) {
             sides.workers().retryStep(drain::prepare);
             sides.workers().retryStep(this::checkBlockSuffices);
             SourceBlock block = new SourceBlock(sides.source(), lease.owner());
@@ -111,12 +113,12 @@ public record Cutover(
                     throw new SyncException(
                             "The cutover did not finish within --max-block (" + maxBlock.toSeconds() + " s).");
                 }
-                drained.join();
+                Workers.join(drained);
                 return start;
             } catch (RuntimeException e) {
                 drain.cancel();
                 reopen(block, lease);
-                throw e instanceof CompletionException && e.getCause() instanceof RuntimeException cause ? cause : e;
+                throw e;
             }
         }
     }

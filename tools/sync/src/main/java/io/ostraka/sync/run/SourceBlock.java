@@ -7,6 +7,7 @@ import com.mongodb.MongoTimeoutException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
+import io.ostraka.sync.client.RequestWatchdog;
 import io.ostraka.sync.client.Workers;
 import io.ostraka.sync.state.Lease;
 import io.ostraka.sync.state.StateStore;
@@ -73,7 +74,7 @@ record SourceBlock(Endpoint source, String owner) {
         BsonTimestamp time = side.now();
         side.admin(note);
         // This write advances the config servers, which a cluster's stream also reads.
-        new StateStore(side).setNote("barrier", Long.toString(time.getValue()));
+        RequestWatchdog.runHarmless(() -> new StateStore(side).setNote("barrier", Long.toString(time.getValue())));
         return time;
     }
 

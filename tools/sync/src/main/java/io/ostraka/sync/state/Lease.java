@@ -7,6 +7,7 @@ import com.mongodb.MongoException;
 import com.mongodb.MongoTimeoutException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.sync.client.RequestWatchdog;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.client.Workers;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class Lease implements AutoCloseable {
         if (!workers.retry(() -> lease.take(cutover))) {
             return Optional.empty();
         }
-        Thread.ofPlatform().daemon().name("sync-lease").start(lease::renewUntilClosed);
+        Thread.ofVirtual().name("sync-lease").start(lease::renewUntilClosed);
         return Optional.of(lease);
     }
 
@@ -100,7 +101,7 @@ public final class Lease implements AutoCloseable {
             throw new HandoverException();
         }
         if (isExpiring()) {
-            update(doc("owner", owner));
+            renew();
             if (isExpiring()) {
                 throw new MongoTimeoutException("The target confirmed the sync's lease too late.");
             }
@@ -130,6 +131,10 @@ public final class Lease implements AutoCloseable {
                 store.side().now()));
     }
 
+    private void renew() {
+        RequestWatchdog.runHarmless(() -> update(doc("owner", owner)));
+    }
+
     private void update(BsonDocument fields) {
         long start = Clock.SYSTEM.nanos();
         if (!store.updateJob(doc("owner", owner), fields)) {
@@ -141,7 +146,7 @@ public final class Lease implements AutoCloseable {
     private void renewUntilClosed() {
         while (!Workers.await(closed, HEARTBEAT_INTERVAL)) {
             try {
-                update(doc("owner", owner));
+                renew();
                 requested = !store.requireJob().successor().isEmpty();
             } catch (RuntimeException e) {
                 // The next check renews the lease itself and reports the error.
