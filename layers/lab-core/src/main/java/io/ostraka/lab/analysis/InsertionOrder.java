@@ -6,6 +6,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
+import io.ostraka.lab.simulation.DominantValue;
 import io.ostraka.lab.simulation.SortedKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -44,14 +47,20 @@ final class InsertionOrder {
     private final Map<String, Optional<Sample>> alternatives = new ConcurrentHashMap<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
+    private final int shards;
     private final boolean declared;
     private final boolean observedInserts;
     private final Set<String> roseInCopy = new HashSet<>();
     private Sample sample;
+
+    /** The documents that stand for the latest period without being evidence of the order. */
+    private List<SampledDocument> assumedLatest = List.of();
+
     private boolean certain;
 
     /** Infers the order, unless {@code time} names the field that gives it. */
-    InsertionOrder(Sample input, Optional<FieldPath> time) {
+    InsertionOrder(Sample input, Optional<FieldPath> time, int shards) {
+        this.shards = shards;
         profiles = FieldProfile.of(input);
         declared = time.isPresent();
         List<SampledDocument> recent = input.recentInserts();
@@ -60,7 +69,7 @@ final class InsertionOrder {
                 !observedInserts || Imports.sortField(recent, profiles.values()).isPresent()
                         ? input.withRecentInserts(List.of())
                         : input;
-        ignoreCopiedInserts(time);
+        Optional<String> copyClock = ignoreCopiedInserts(time);
         if (time.isPresent()) {
             sample = sample.withDocuments(byTime(time.get().text()));
             certain = true;
@@ -68,6 +77,9 @@ final class InsertionOrder {
             guessOrder();
         }
         addMissingIds();
+        if (!declared) {
+            copyClock.ifPresent(clock -> assumeWorstLatestPeriod(clock, recent));
+        }
         if (!sample.recentInserts().isEmpty()) {
             notes.add("The latest period was measured on " + Formats.count(recent.size())
                     + " inserts from the server's change stream.");
@@ -81,10 +93,10 @@ final class InsertionOrder {
         }
     }
 
-    /** Drops the observed inserts if a clock shows that they wrote old documents, as a restore does. */
-    private void ignoreCopiedInserts(Optional<FieldPath> time) {
+    /** Drops the observed inserts if a clock shows that they wrote old documents, as a restore does, and returns that clock. */
+    private Optional<String> ignoreCopiedInserts(Optional<FieldPath> time) {
         if (sample.recentInserts().isEmpty()) {
-            return;
+            return Optional.empty();
         }
         Stream<String> clocks = time.isPresent()
                 ? Stream.of(time.get().text())
@@ -92,13 +104,53 @@ final class InsertionOrder {
                         .filter(field -> recordsTime(field)
                                 && !field.isOpaqueString()
                                 && (sample.recentInBulk() || nameRank(field) <= 0))
+                        .sorted(Comparator.comparingInt(InsertionOrder::nameRank))
                         .map(FieldProfile::path);
-        clocks.filter(this::latestInsertsAreOld).findFirst().ifPresent(clock -> {
+        Optional<String> copyClock = clocks.filter(this::latestInsertsAreOld).findFirst();
+        copyClock.ifPresent(clock -> {
             notes.add("The server's latest inserts look like a restore or a copy, because they are not the newest by "
                     + Formats.name(clock) + ".");
             profiles.values().stream().filter(this::wasSeenRising).forEach(field -> roseInCopy.add(field.path()));
             sample = sample.withRecentInserts(List.of());
         });
+        return copyClock;
+    }
+
+    /**
+     * Finds dominant values that the inferred order misses after a suspected copy. The application may backdate an event
+     * time, so that the observed inserts are its own, or the copy may have assigned the field that gave the order.
+     */
+    private void assumeWorstLatestPeriod(String clock, List<SampledDocument> observed) {
+        List<String> known = surgingFields(sample);
+        SequencedMap<String, List<SampledDocument>> periods = new LinkedHashMap<>();
+        if (nameRank(Objects.requireNonNull(profiles.get(clock))) > 0) {
+            periods.put("the server's latest inserts", observed);
+        }
+        periods.put("the newest documents by " + Formats.name(clock), DominantValue.newest(byTime(clock)));
+        periods.forEach((name, documents) -> {
+            List<String> fields = surgingFields(sample.withRecentInserts(documents));
+            if (known.containsAll(fields)) {
+                return;
+            }
+            boolean assumed = assumedLatest.isEmpty() && fields.containsAll(known);
+            if (assumed) {
+                assumedLatest = documents;
+            }
+            doubts.add("One value of " + fields.stream().map(Formats::name).collect(Collectors.joining(" and of "))
+                    + " dominates " + name
+                    + (assumed ? ", so they were taken as the latest period." : ", which can make a hot shard.")
+                    + " To settle whether the application inserts like that, name a creation time with --time.");
+        });
+    }
+
+    /** Returns the fields in which one value has far more of the latest inserts than of the data. */
+    private List<String> surgingFields(Sample ordered) {
+        return profiles.values().stream()
+                .filter(field -> field.isPlausibleKey() && !field.isTime() && !field.isUnique())
+                .map(FieldProfile::path)
+                .filter(field ->
+                        DominantValue.of(field, ordered, shards).stream().anyMatch(DominantValue::isSurging))
+                .toList();
     }
 
     /** Returns whether most of the last observed inserts are older than the newest quarter of the sample. */
@@ -121,7 +173,7 @@ final class InsertionOrder {
     }
 
     Sample sample() {
-        return sample;
+        return assumedLatest.isEmpty() ? sample : sample.withRecentInserts(assumedLatest);
     }
 
     List<String> doubts() {
@@ -173,7 +225,7 @@ final class InsertionOrder {
 
     private Optional<Sample> alternative(FieldProfile field) {
         return mayRiseUnnoticed(field) && correlation(sample.documents(), field.path()) < SAME_ORDER
-                ? Optional.of(sample.withDocuments(byValue(field.path())))
+                ? Optional.of(sample().withDocuments(byValue(field.path())))
                 : Optional.empty();
     }
 
@@ -215,7 +267,17 @@ final class InsertionOrder {
     private boolean wasSeenRising(FieldProfile field) {
         return !sample.recentInserts().isEmpty()
                 && field.mayRise()
-                && correlation(sample.recentInserts(), field.path()) > ValueStatistics.MONOTONIC_CORRELATION;
+                && correlation(sample.recentInserts(), field.path()) > ValueStatistics.MONOTONIC_CORRELATION
+                && (field.isTime() || newValuesRise(field));
+    }
+
+    /** Counts each observed value once, because one tenant that becomes busy also correlates with time. */
+    private boolean newValuesRise(FieldProfile field) {
+        FieldPath path = FieldPath.of(field.path());
+        Map<BsonValue, SampledDocument> firsts = new LinkedHashMap<>();
+        sample.recentInserts().forEach(document -> firsts.putIfAbsent(document.get(path), document));
+        return firsts.size() > 1
+                && correlation(List.copyOf(firsts.values()), field.path()) > ValueStatistics.MONOTONIC_CORRELATION;
     }
 
     /** Rates how well a name fits the time of insertion; lower is better. */

@@ -296,6 +296,16 @@ final class ShellCommands {
                 : Optional.empty();
     }
 
+    private String freeIndexName() {
+        List<BsonValue> taken =
+                collection.indexes().stream().map(index -> index.get("name")).toList();
+        String name = "shardKey";
+        for (int suffix = 2; taken.contains(new BsonString(name)); suffix++) {
+            name = "shardKey" + suffix;
+        }
+        return name;
+    }
+
     private Optional<String> prepareIndex() {
         // The listing does not show whether a longer index is multikey, so only an exact match counts.
         List<BsonDocument> samePattern = collection.indexes().stream()
@@ -310,7 +320,7 @@ final class ShellCommands {
         if (usable.isPresent()) {
             return usable.flatMap(this::unhide);
         }
-        String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
+        String options = (samePattern.isEmpty() ? "" : ", name: " + Formats.quote(freeIndexName())) + collation;
         return Optional.of(handle() + ".createIndex("
                 + Formats.shellArgument(candidate.key().pattern())
                 + (options.isEmpty() ? "" : ", {" + options.substring(2) + "}") + ");");

@@ -31,9 +31,7 @@ public record DominantValue(String field, BsonValue value, double documentShare,
 
     public static List<DominantValue> of(String field, Sample sample, int shards) {
         List<SampledDocument> all = sample.documents();
-        List<SampledDocument> newest = sample.recentInserts().isEmpty()
-                ? all.subList(Math.max(0, all.size() - Math.max(MIN_LATEST, all.size() / 20)), all.size())
-                : sample.recentInserts();
+        List<SampledDocument> newest = sample.recentInserts().isEmpty() ? newest(all) : sample.recentInserts();
         Map<BsonValue, Long> total = count(field, all);
         Map<BsonValue, Long> latest = count(field, newest);
         double threshold = Math.clamp(1.0 / shards, 0.05, 0.3);
@@ -49,6 +47,11 @@ public record DominantValue(String field, BsonValue value, double documentShare,
                 .sorted(Comparator.comparingDouble(value -> -value.latestShare))
                 .limit(MAX_VALUES)
                 .toList();
+    }
+
+    /** Returns the documents that count as the latest inserts if none were observed. */
+    public static List<SampledDocument> newest(List<SampledDocument> all) {
+        return all.subList(Math.max(0, all.size() - Math.max(MIN_LATEST, all.size() / 20)), all.size());
     }
 
     private static Map<BsonValue, Long> count(String field, List<SampledDocument> documents) {

@@ -27,6 +27,10 @@ class RestoredCopyTest {
         List<Document> documents =
                 new ArrayList<>(IntStream.range(0, 2_000).mapToObj(history).toList());
         Collections.shuffle(documents, random);
+        return insertAndRank(field, documents);
+    }
+
+    private static LabRun insertAndRank(String field, List<Document> documents) {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             client.getDatabase("shop").getCollection("c").insertMany(documents);
@@ -67,6 +71,38 @@ class RestoredCopyTest {
     void newObjectIdsDoNotConfirmARangedCounter() {
         assertThat(restoreAndRank("number", i -> new Document("number", i)).out())
                 .contains("hot shard if number rises");
+    }
+
+    @Test
+    void aBackdatedFieldDoesNotHideANewTenant() {
+        LabRun run = insertAndRank(
+                "tenant",
+                IntStream.range(0, 4_400)
+                        .mapToObj(i -> withRandomId(i)
+                                .append("date", hour(random.nextInt(5_000)))
+                                .append("tenant", i >= 3_000 ? "new" : "t" + random.nextInt(100)))
+                        .toList());
+        assertThat(run.out()).contains("One value of tenant dominates the server's latest inserts, so");
+    }
+
+    @Test
+    void newObjectIdsDoNotHideANewTenant() {
+        LabRun run = restoreAndRank(
+                "tenant",
+                i -> new Document("date", hour(i)).append("tenant", i > 1_800 ? "new" : "t" + random.nextInt(100)));
+        assertThat(run.out()).contains("100% of the latest inserts");
+    }
+
+    @Test
+    void aTenantThatBecomesBusyIsNotACounter() {
+        LabRun run = insertAndRank(
+                "tenant",
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> withRandomId(i)
+                                .append("createdAt", hour(i))
+                                .append("tenant", i >= 1_300 ? 5_000 : random.nextInt(3_000)))
+                        .toList());
+        assertThat(run.out()).contains("latest inserts").doesNotContain("if tenant rises");
     }
 
     @Test

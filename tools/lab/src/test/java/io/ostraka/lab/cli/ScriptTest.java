@@ -195,6 +195,15 @@ class ScriptTest {
     }
 
     @Test
+    void givesTheKeysIndexAFreeName() throws IOException {
+        assertThat(script(
+                        "{options: {collation: {locale: 'en'}}, indexes: [{name: 'shardKey', key: {_id: 'hashed'}, sparse: true}]}",
+                        "{find: 'c', filter: {_id: 'a'}, collation: {locale: 'simple'}}",
+                        "--shards=2"))
+                .contains("name: \"shardKey2\"");
+    }
+
+    @Test
     void definesTimeSeriesZonesOnBuckets() throws IOException {
         assertThat(script(
                         "{options: {timeseries: {timeField: 't', metaField: 'm'}}}",
