@@ -8,6 +8,7 @@ import io.ostraka.sync.client.Bsons;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Compares index definitions across products. */
@@ -57,7 +58,33 @@ final class Indexes {
     static boolean canSupportKey(BsonDocument index) {
         return !index.containsKey("collation")
                 && !index.containsKey("partialFilterExpression")
-                && !flag(index, "sparse");
+                && !flag(index, "sparse")
+                && index.getDocument("key").entrySet().stream()
+                        .allMatch(field -> !field.getKey().endsWith("$**")
+                                && (field.getValue().isNumber()
+                                        || field.getValue().equals(new BsonString("hashed"))));
+    }
+
+    /** Returns an index on a shard key, with a name that none of the others has. */
+    static BsonDocument onShardKey(BsonDocument key, List<BsonDocument> others) {
+        List<String> taken = others.stream().map(index -> text(index, "name")).toList();
+        String name = defaultName(key);
+        for (int attempt = 1; taken.contains(name); attempt++) {
+            name = attempt == 1 ? "shardKey" : "shardKey" + attempt;
+        }
+        return doc("key", key, "name", name);
+    }
+
+    /** Returns whether the indexes are compatible apart from their names. */
+    static boolean sameDefinition(BsonDocument wanted, BsonDocument actual) {
+        return compatible(wanted, Bsons.merge(actual, doc("name", text(wanted, "name"))));
+    }
+
+    /** Returns whether one collection cannot have both indexes. */
+    static boolean conflict(BsonDocument one, BsonDocument other) {
+        return text(one, "name").equals(text(other, "name"))
+                || sameDefinition(one, other)
+                || sameDefinition(other, one);
     }
 
     static String defaultName(BsonDocument key) {

@@ -7,6 +7,7 @@ import io.ostraka.sync.client.Bsons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -67,7 +68,11 @@ public record SchemaDiff(Definition wanted, Definition actual) {
         for (BsonDocument index : wanted.indexes()) {
             actual.indexes().stream()
                     .filter(each -> Indexes.compatible(index, each))
-                    .map(each -> Indexes.changes(index, each))
+                    .map(each -> Indexes.changes(
+                            retainedKeyIndex().filter(each::equals).isPresent()
+                                    ? Bsons.without(index, List.of("hidden"))
+                                    : index,
+                            each))
                     .filter(changes -> !changes.isEmpty())
                     .forEach(changes -> all.add(doc("index", Bsons.merge(doc("name", text(index, "name")), changes))));
         }
@@ -82,22 +87,72 @@ public record SchemaDiff(Definition wanted, Definition actual) {
                 .toList();
     }
 
-    /** Omits the last index that supports the target's shard key, which can differ from the source's. */
     List<BsonDocument> extraIndexes() {
         List<BsonDocument> extra = new ArrayList<>(actual.indexes());
-        extra.removeIf(index ->
-                isImplicit(index) || wanted.indexes().stream().anyMatch(each -> Indexes.compatible(each, index)));
-        List<BsonDocument> supporting = actual.indexes().stream()
-                .filter(index ->
-                        Indexes.canSupportKey(index) && actual.placement().isPrefixOf(index))
-                .toList();
-        if (extra.containsAll(supporting) && !Indexes.sameKey(actual.placement().key(), doc("_id", 1))) {
-            supporting.stream()
-                    .filter(index -> !Bsons.flag(index, "unique") && !index.containsKey(Indexes.TTL))
-                    .findFirst()
-                    .ifPresent(extra::remove);
-        }
+        extra.removeIf(index -> isWanted(index) || (isImplicit(index) && !isObsoleteConstraint(index)));
+        retainedKeyIndex().ifPresent(extra::remove);
         return extra;
+    }
+
+    /** Returns the index to create first if every index that supports the target's shard key must be dropped. */
+    Optional<BsonDocument> replacementKeyIndex() {
+        List<BsonDocument> supporting = supportingIndexes();
+        if (supporting.isEmpty() || !extraIndexes().containsAll(supporting)) {
+            return Optional.empty();
+        }
+        List<BsonDocument> all = Stream.concat(wanted.indexes().stream(), actual.indexes().stream())
+                .toList();
+        return wanted.indexes().stream()
+                .filter(actual.placement()::isSupportedBy)
+                .filter(index -> actual.indexes().stream().noneMatch(present -> Indexes.conflict(index, present)))
+                .findFirst()
+                .or(() -> Optional.of(Indexes.onShardKey(actual.placement().key(), all)));
+    }
+
+    /** Returns the index that stays, and stays visible, only for the target's shard key, which can differ from the source's. */
+    private Optional<BsonDocument> retainedKeyIndex() {
+        List<BsonDocument> supporting = supportingIndexes();
+        boolean supportedAnyway = supporting.stream()
+                .anyMatch(index ->
+                        isWanted(index) ? !isWantedHidden(index) : isImplicit(index) && !isObsoleteConstraint(index));
+        return supportedAnyway
+                ? Optional.empty()
+                : supporting.stream()
+                        .filter(index -> isWanted(index) || isHarmless(index))
+                        .findFirst();
+    }
+
+    /** Returns the indexes that support the target's shard key, or none if the {@code _id} index does. */
+    private List<BsonDocument> supportingIndexes() {
+        return Indexes.sameKey(actual.placement().key(), doc("_id", 1))
+                ? List.of()
+                : actual.indexes().stream()
+                        .filter(actual.placement()::isSupportedBy)
+                        .toList();
+    }
+
+    private boolean isWanted(BsonDocument present) {
+        return wanted.indexes().stream().anyMatch(index -> Indexes.compatible(index, present));
+    }
+
+    private boolean isWantedHidden(BsonDocument present) {
+        return wanted.indexes().stream()
+                .anyMatch(index -> Indexes.compatible(index, present) && Bsons.flag(index, "hidden"));
+    }
+
+    /** Returns whether an index that the source lacks neither affects documents nor conflicts with a wanted index. */
+    private boolean isHarmless(BsonDocument present) {
+        return !Bsons.flag(present, "unique")
+                && !present.containsKey(Indexes.TTL)
+                && wanted.indexes().stream().noneMatch(index -> Indexes.conflict(index, present));
+    }
+
+    /** Returns whether an index enforces uniqueness that neither the source nor the target's shard key requires. */
+    private boolean isObsoleteConstraint(BsonDocument present) {
+        return Bsons.flag(present, "unique")
+                && supportingIndexes().contains(present)
+                && !Bsons.flag(actual.placement().fields(), "unique")
+                && wanted.indexes().stream().noneMatch(index -> Indexes.sameDefinition(index, present));
     }
 
     /** Describes each difference. */
@@ -116,8 +171,7 @@ public record SchemaDiff(Definition wanted, Definition actual) {
     }
 
     private boolean satisfies(BsonDocument present, BsonDocument index) {
-        return Indexes.compatible(
-                        index, isImplicit(present) ? Bsons.merge(present, doc("name", text(index, "name"))) : present)
+        return (isImplicit(present) ? Indexes.sameDefinition(index, present) : Indexes.compatible(index, present))
                 && (!index.containsKey("global")
                         || present.containsKey("global")
                         || !actual.placement().isSharded());

@@ -10,6 +10,7 @@ import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.SyncException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -66,7 +67,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
                 .toList();
         boolean nameTaken =
                 wanted.indexes().stream().anyMatch(index -> text(index, "name").equals(Indexes.defaultName(key)));
-        return supporting.isEmpty() && nameTaken ? List.of(doc("key", key, "name", "shardKey")) : supporting;
+        return supporting.isEmpty() && nameTaken ? List.of(Indexes.onShardKey(key, wanted.indexes())) : supporting;
     }
 
     public SchemaDiff compare(Definition wanted) {
@@ -78,9 +79,14 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
 
     /** Makes options and indexes equal. */
     public void alter(SchemaDiff diff) {
-        modify(diff);
-        diff.extraIndexes().forEach(index -> write("dropIndexes", diff.wanted(), doc("index", text(index, "name"))));
-        createIndexes(diff.wanted(), diff.missingIndexes());
+        Optional<BsonDocument> replacement = diff.replacementKeyIndex();
+        createIndexes(diff.wanted(), replacement.stream().toList());
+        SchemaDiff remaining = replacement.isPresent() ? compare(diff.wanted()) : diff;
+        modify(remaining);
+        remaining
+                .extraIndexes()
+                .forEach(index -> write("dropIndexes", diff.wanted(), doc("index", text(index, "name"))));
+        createIndexes(diff.wanted(), remaining.missingIndexes());
     }
 
     /** Applies only the changes that {@code collMod} can make. */
