@@ -16,11 +16,13 @@ final class CheckpointRenewal {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Runnable startCheckpoint;
+    private final LogRetention retention;
     private final Clock clock;
     private long dueNanos;
 
-    CheckpointRenewal(Runnable startCheckpoint, Clock clock) {
+    CheckpointRenewal(Runnable startCheckpoint, LogRetention retention, Clock clock) {
         this.startCheckpoint = startCheckpoint;
+        this.retention = retention;
         this.clock = clock;
         dueNanos = clock.nanos();
     }
@@ -34,6 +36,7 @@ final class CheckpointRenewal {
                     20_000_915,
                     "Taking a new checkpoint for another member: {reason}. If this repeats, step this member down and resync it",
                     reason);
+            retention.requireCheckpoint();
             startCheckpoint.run();
         }
     }

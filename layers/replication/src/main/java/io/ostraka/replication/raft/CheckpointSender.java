@@ -2,9 +2,11 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +58,7 @@ final class CheckpointSender {
     void send() throws IOException {
         try {
             sendFiles();
-        } catch (IOException | IllegalStateException e) {
-            // Ratis reports a file that a newer checkpoint has replaced as an illegal state.
+        } catch (IOException e) {
             if (started) {
                 LogEvent.log(
                         LOG.atWarn(),
@@ -65,7 +67,7 @@ final class CheckpointSender {
                         appender.getFollowerId().toString(),
                         e.getMessage());
             }
-            throw new IOException(e);
+            throw e;
         }
         if (!needless) {
             appender.getFollower().setSnapshotIndex(checkpoint.getIndex());
@@ -77,32 +79,54 @@ final class CheckpointSender {
         appender.triggerHeartbeat();
     }
 
-    /** Requests another checkpoint, unless this one is unreadable only because a newer one has replaced it. */
-    private IOException unreadable(IOException cause) {
-        if (checkpoint.equals(appender.getServer().getStateMachine().getLatestSnapshot())) {
-            context.renewal().request(String.valueOf(cause.getMessage()));
+    /** Reads from the checkpoint. A failure requests another checkpoint, unless a newer one has replaced this one. */
+    private <T> T read(CheckedSupplier<T, IOException> reader) throws IOException {
+        try {
+            return reader.get();
+        } catch (IOException e) {
+            if (checkpoint.equals(appender.getServer().getStateMachine().getLatestSnapshot())) {
+                context.renewal().request(String.valueOf(e.getMessage()));
+            }
+            throw e;
         }
-        return cause;
+    }
+
+    /** Ratis sends as many bytes as a file had when the checkpoint was listed. */
+    private static void checkSize(FileInfo file) throws IOException {
+        if (Files.notExists(file.getPath())) {
+            throw new IOException(file.getPath() + " is missing");
+        }
+        long size = Files.size(file.getPath());
+        if (size != file.getFileSize()) {
+            throw new IOException(file.getPath() + " has " + size + " bytes instead of " + file.getFileSize());
+        }
+    }
+
+    private InstallSnapshotRequestProto nextVerified(Iterator<InstallSnapshotRequestProto> requests)
+            throws IOException {
+        InstallSnapshotRequestProto request;
+        try {
+            request = requests.next();
+        } catch (IllegalStateException e) {
+            // Ratis reports a read error as an illegal state.
+            throw new IOException("the checkpoint in " + group + " is unreadable (" + e.getCause() + ")", e);
+        }
+        context.files().verifyOutgoing(request.getSnapshotChunk());
+        return request;
     }
 
     private void sendFiles() throws IOException {
-        List<Path> missing = Checkpoints.missingFiles(checkpoint);
-        if (!missing.isEmpty()) {
-            throw unreadable(new IOException(missing.getFirst() + " is missing"));
-        }
-        InstallSnapshotRequestProto tables = listTables();
+        InstallSnapshotRequestProto tables = read(this::listTables);
         Set<String> kept = resume(tables);
         List<FileInfo> files = checkpoint.getFiles().stream()
                 .filter(file -> !kept.contains(name(file)))
                 .toList();
-        for (InstallSnapshotRequestProto request : appender.newInstallSnapshotRequests(
-                transfer, new FileListSnapshotInfo(files, checkpoint.getTermIndex()))) {
+        var requests = appender.newInstallSnapshotRequests(
+                        transfer, new FileListSnapshotInfo(files, checkpoint.getTermIndex()))
+                .iterator();
+        while (requests.hasNext()) {
+            InstallSnapshotRequestProto request = read(() -> nextVerified(requests));
             SnapshotChunkProto chunk = request.getSnapshotChunk();
-            try {
-                context.files().verifyOutgoing(chunk);
-            } catch (IOException e) {
-                throw unreadable(e);
-            }
             channel.window().await();
             receive(chunk.getDone() || !started);
             if (needless) {
@@ -130,6 +154,7 @@ final class CheckpointSender {
     private InstallSnapshotRequestProto listTables() throws IOException {
         SnapshotChunkProto.Builder list = SnapshotChunkProto.newBuilder().setRequestId(transfer);
         for (FileInfo file : checkpoint.getFiles()) {
+            checkSize(file);
             if (IncomingCheckpoint.isTable(file.getPath())) {
                 list.addFileChunks(FileChunkProto.newBuilder()
                         .setFilename(name(file))

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -36,6 +37,7 @@ final class LogRetention {
     private final RaftLimits limits;
     private final Clock clock;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+    private final AtomicBoolean checkpointRequired = new AtomicBoolean();
     private volatile boolean diskLow;
 
     LogRetention(Path group, RaftLimits limits, Clock clock) {
@@ -72,8 +74,16 @@ final class LogRetention {
         return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
     }
 
+    /** Exempts the next checkpoint from deferral, because a follower cannot catch up without it. */
+    void requireCheckpoint() {
+        checkpointRequired.set(true);
+    }
+
     /** Whether the current checkpoint is being sent and must not be replaced yet. */
     boolean defersCheckpoint(long appliedIndex) throws IOException {
+        if (checkpointRequired.getAndSet(false)) {
+            return false;
+        }
         long oldest = oldestIndex(State.SYNCING, appliedIndex);
         return oldest < appliedIndex && oldest >= resourceFloor(appliedIndex);
     }

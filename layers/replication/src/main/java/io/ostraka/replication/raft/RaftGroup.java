@@ -164,7 +164,7 @@ public final class RaftGroup implements ReplicaGroup {
                 retention,
                 incoming,
                 files,
-                new CheckpointRenewal(this::startCheckpoint, settings.clock()));
+                new CheckpointRenewal(this::startCheckpoint, retention, settings.clock()));
         parameters.put(MemberRpcType.CONTEXT, context, RaftContext.class);
         RaftProperties properties = RaftConfig.properties(settings.folder(), settings.times(), settings.log());
         RaftServer.Builder builder = RaftServer.newBuilder()

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.core.file.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,18 +45,39 @@ class DamagedLeaderTest extends RaftFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCheckpointReplacesAnUnreadableSegment(boolean deleted) throws Exception {
+    @ValueSource(strings = {"deleted", "changed", "halved", "emptied", "zeroed"})
+    void aCheckpointReplacesAnUnreadableSegment(String damage) throws Exception {
         start(24); // More than Ratis caches.
         Path segment = leader.group.files().closedSegments().get(1);
         assertThat(leader.group.missingFiles()).isEmpty();
-        if (deleted) {
+        if (damage.equals("deleted")) {
             Files.delete(segment);
             assertThat(leader.group.missingFiles()).containsExactly(segment);
         } else {
             byte[] bytes = Files.readAllBytes(segment);
             bytes[bytes.length / 2] ^= 1;
-            Files.write(segment, bytes);
+            Files.write(
+                    segment,
+                    switch (damage) {
+                        case "halved" -> Arrays.copyOf(bytes, bytes.length / 2);
+                        case "emptied" -> new byte[0];
+                        case "zeroed" -> new byte[bytes.length];
+                        default -> bytes;
+                    });
+        }
+        assertNewMemberCatchesUp();
+    }
+
+    @Test
+    void aSecondCheckpointFollowsIfTheLogAfterTheFirstIsUnreadable() throws Exception {
+        kept = 0;
+        start(6);
+        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        for (int i = 0; i < 24; i++) {
+            write(leader, "x".repeat(1 << 20));
+        }
+        for (Path segment : leader.group.files().closedSegments()) {
+            Files.write(segment, new byte[0]);
         }
         assertNewMemberCatchesUp();
     }
@@ -75,5 +98,26 @@ class DamagedLeaderTest extends RaftFixture {
         assertThat(leader.group.missingFiles()).contains(table);
         assertNewMemberCatchesUp();
         assertThat(leader.group.missingFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"truncated", "emptied before a restart", "unreadable table"})
+    void aDamagedCheckpointIsReplacedEvenDuringItsTransfer(String damage) throws Exception {
+        kept = 0;
+        start(6);
+        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        write(leader, "after");
+        until(leader.group::isIdle);
+        List<Path> files = leader.group.files().checkpointFiles();
+        if (damage.equals("unreadable table")) {
+            Files.delete(files.getFirst());
+            Files.createDirectory(files.getFirst());
+        } else {
+            Files.write(files.getLast(), new byte[damage.equals("truncated") ? 1 : 0]);
+        }
+        if (damage.endsWith("restart")) {
+            restart();
+        }
+        assertNewMemberCatchesUp();
     }
 }
