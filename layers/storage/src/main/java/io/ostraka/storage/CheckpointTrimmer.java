@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ public final class CheckpointTrimmer {
 
     /** Removes the undo records, and the oplog unless it is needed. Opening the store creates that family again, empty. */
     public static void trim(Path checkpoint, boolean keepOplog) throws IOException {
+        StoreIntegrity.checkCopiedManifest(checkpoint);
         try (DBOptions options = new DBOptions()
                         .setMaxOpenFiles(32)
                         .setSkipStatsUpdateOnDbOpen(true)

@@ -5,9 +5,11 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -142,6 +144,32 @@ public final class StoreFiles {
                 .filter(TableFiles::isTable)
                 .map(name -> directory().resolve(name.substring(1)))
                 .toList();
+    }
+
+    /** Lists {@code CURRENT} and the manifest, which the store reads only when it opens. */
+    public List<Path> metadata() {
+        return engine
+                .withStore("list the metadata files", store -> store.database().getLiveFiles(false).files)
+                .stream()
+                .filter(name -> name.equals("/CURRENT") || name.startsWith("/MANIFEST-"))
+                .map(name -> directory().resolve(name.substring(1)))
+                .toList();
+    }
+
+    /** Throws if one of the {@link #metadata} files is damaged. */
+    public void verifyMetadata(Path file) throws IOException {
+        // A resync must not replace the store between reading the length and the file.
+        Optional<IOException> damage = engine.withStore("verify the metadata files", store -> {
+            try {
+                StoreIntegrity.checkOpen(file, store.database().getLiveFiles(false).manifestFileSize);
+                return Optional.empty();
+            } catch (IOException e) {
+                return Optional.of(e);
+            }
+        });
+        if (damage.isPresent()) {
+            throw damage.get();
+        }
     }
 
     /** Whether a checkpoint's file is a table that the store no longer shares. */

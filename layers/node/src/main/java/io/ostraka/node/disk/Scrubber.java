@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies a member's immutable files in turn, at a limited average rate. Only one thread may call {@link #step}. */
+/** Verifies a member's manifest and immutable files in turn, at a limited average rate. Only one thread may call {@link #step}. */
 @NullMarked
 public final class Scrubber {
     public static final long DEFAULT_MEGABYTES_PER_SECOND = 4;
@@ -106,6 +106,7 @@ public final class Scrubber {
     private void startPass() throws IOException {
         List<Target> targets = new ArrayList<>();
         files.tables().forEach(table -> targets.add(new Target(table, TableFiles::verifyUnmapped)));
+        files.metadata().forEach(file -> targets.add(new Target(file, files::verifyMetadata)));
         Optional<RaftFiles> log = raft.get().map(RaftGroup::files);
         if (log.isPresent()) {
             log.get().closedSegments().forEach(segment -> targets.add(new Target(segment, RaftFiles::verifySegment)));
@@ -158,7 +159,7 @@ public final class Scrubber {
     /** Compaction and log truncation delete files during a pass. */
     private boolean isInUse(Path file) throws IOException {
         return file.startsWith(files.directory())
-                ? files.tables().contains(file)
+                ? files.tables().contains(file) || files.metadata().contains(file)
                 : Files.exists(file) || missingRaftFiles().contains(file);
     }
 

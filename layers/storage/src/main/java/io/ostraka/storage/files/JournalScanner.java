@@ -38,12 +38,17 @@ final class JournalScanner {
 
     /** Scans a file whose first {@code syncedBytes} were synced and therefore cannot be torn. */
     static Result scan(Path file, long syncedBytes) throws IOException {
+        return scan(file, syncedBytes, Long.MAX_VALUE);
+    }
+
+    /** Scans only the fragments that start before {@code end}, so the file may grow meanwhile. */
+    static Result scan(Path file, long syncedBytes, long end) throws IOException {
         boolean invalid = false;
         long blockOffset = 0;
         try (InputStream in = Files.newInputStream(file)) {
             for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
                 int offset = 0;
-                while (offset + HEADER_BYTES <= block.length) {
+                while (offset + HEADER_BYTES <= block.length && blockOffset + offset < end) {
                     int length = Byte.toUnsignedInt(block[offset + 4]) | (Byte.toUnsignedInt(block[offset + 5]) << 8);
                     byte type = block[offset + TYPE_OFFSET];
                     if (invalid) {

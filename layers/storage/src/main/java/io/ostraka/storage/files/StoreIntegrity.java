@@ -29,6 +29,7 @@ public final class StoreIntegrity {
     /** Exists from a storage failure until the table files have been verified. */
     private static final String FAILED = "ostraka.failed";
 
+    private static final String CURRENT_TEXT = "MANIFEST-\\d+\n";
     private static final String TABLES = "\\d+\\.sst";
 
     private StoreIntegrity() {}
@@ -64,6 +65,30 @@ public final class StoreIntegrity {
         checkJournals(journals);
     }
 
+    /** Throws if a new checkpoint has copied a damaged manifest, which RocksDB could open as an older store. */
+    public static void checkCopiedManifest(Path checkpoint) throws IOException {
+        Path manifest = manifest(checkpoint);
+        if (!isIntact(manifest, Files.size(manifest))) {
+            throw damaged(manifest, "is a copy of the store's manifest, which is corrupt");
+        }
+    }
+
+    /** Throws if {@code CURRENT} or the manifest of an open store is damaged. */
+    public static void checkOpen(Path file, long syncedManifestBytes) throws IOException {
+        if (Files.notExists(file)
+                || !(file.endsWith("CURRENT")
+                        ? text(file).matches(CURRENT_TEXT)
+                        : isIntact(file, syncedManifestBytes))) {
+            throw new IOException(
+                    "the file is missing or corrupt, so the store will not open again. If this is the only member, export its data before stopping it");
+        }
+    }
+
+    private static boolean isIntact(Path manifest, long bytes) throws IOException {
+        return Files.size(manifest) >= bytes
+                && JournalScanner.scan(manifest, bytes, bytes) == JournalScanner.Result.INTACT;
+    }
+
     private static long manifestNumber(String name) {
         return name.matches("MANIFEST-\\d{1,18}") ? Long.parseLong(name.substring("MANIFEST-".length())) : 0;
     }
@@ -90,7 +115,7 @@ public final class StoreIntegrity {
     private static Path manifest(Path directory) throws IOException {
         Path current = directory.resolve("CURRENT");
         String name = text(current);
-        if (!name.matches("MANIFEST-\\d+\n")) {
+        if (!name.matches(CURRENT_TEXT)) {
             throw damaged(current, "is missing or corrupt");
         }
         Path manifest = directory.resolve(name.strip());

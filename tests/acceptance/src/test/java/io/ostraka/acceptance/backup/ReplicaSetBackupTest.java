@@ -29,6 +29,8 @@ import io.ostraka.storage.StorageResources;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -261,6 +263,21 @@ class ReplicaSetBackupTest {
                             primary.address(), added.address()));
             Awaiting.await(() -> added.member().set().state() == MemberState.SECONDARY);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aManifestThatWouldOpenAsAnOlderStoreFailsTheBackup() throws IOException {
+        backup();
+        Path manifest =
+                Directories.list(directory.resolve("source/db"), "MANIFEST-.*").getFirst();
+        long boundary = Files.size(manifest);
+        insert(2, 100);
+        backup();
+        try (FileChannel file = FileChannel.open(manifest, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(16), boundary);
+        }
+        assertThat(ToolRun.fails("backup", "--uri", uri, "--to", archive)).contains("MANIFEST-", "corrupt");
     }
 
     @Test

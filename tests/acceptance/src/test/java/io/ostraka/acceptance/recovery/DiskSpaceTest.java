@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk reserve, the release of deleted data, and the scrub. */
 class DiskSpaceTest {
@@ -191,16 +192,27 @@ class DiskSpaceTest {
                 node.admin().run("{serverStatus: 1}").get("scrub").toString().contains(segment.toString()));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST-.*", "CURRENT"})
+    @Tag("long")
+    void theScrubNamesADamagedMetadataFile(String name) throws IOException {
+        assertScrubFindsDamage("d", "db", name);
+    }
+
     private void assertScrubFindsDamage(String database, String directory) throws IOException {
+        assertScrubFindsDamage(database, directory, ".*sst");
+    }
+
+    private void assertScrubFindsDamage(String database, String directory, String name) throws IOException {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         node.client().getDatabase(database).getCollection("c").insertMany(documents(0, 100, 5_000));
         node.admin().run("{fsync: 1, lock: true}"); // Flushes both stores.
         node.admin().run("{fsyncUnlock: 1}");
-        Path table = Collections.max(
-                Directories.list(node.directory().resolve(directory), ".*sst"),
+        Path largest = Collections.max(
+                Directories.list(node.directory().resolve(directory), name),
                 Comparator.comparingLong(file -> file.toFile().length()));
-        try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.allocate(8), file.size() / 2);
+        try (FileChannel file = FileChannel.open(largest, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(64), file.size() / 2);
         }
         node.admin().run("{setParameter: 1, scrubMegabytesPerSecond: 1000}");
         Supplier<List<String>> damaged = () -> node.admin()
@@ -208,6 +220,6 @@ class DiskSpaceTest {
                 .get("scrub", Document.class)
                 .getList("damagedFiles", String.class);
         Awaiting.await(() -> !damaged.get().isEmpty());
-        assertThat(damaged.get()).containsExactly(table.toString());
+        assertThat(damaged.get()).containsExactly(largest.toString());
     }
 }
