@@ -18,7 +18,9 @@ import com.mongodb.event.ServerHeartbeatFailedEvent;
 import com.mongodb.event.ServerHeartbeatSucceededEvent;
 import com.mongodb.event.ServerMonitorListener;
 import io.ostraka.core.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,6 +58,12 @@ public final class RequestWatchdog
             "ping",
             "replSetGetConfig");
 
+    /**
+     * Linux retransmits a closed socket's data until it is about 100 seconds old. A replaced primary that is elected again
+     * by then would apply an abandoned write after later ones.
+     */
+    private static final Duration RETRANSMISSION_PERIOD = Duration.ofMinutes(2);
+
     private static final ScopedValue<Boolean> HARMLESS = ScopedValue.newInstance();
 
     private static final class Request {
@@ -73,6 +81,10 @@ public final class RequestWatchdog
     }
 
     private final Map<Thread, Request> requests = new HashMap<>();
+
+    /** Servers that have left the replica set or the DNS seed list. The driver no longer sends them heartbeats. */
+    private final Set<ServerAddress> removed = new HashSet<>();
+
     private final String role;
     private final Workers workers;
     private final Output output;
@@ -124,6 +136,8 @@ public final class RequestWatchdog
 
     @Override
     public synchronized void clusterDescriptionChanged(ClusterDescriptionChangedEvent event) {
+        event.getPreviousDescription().getServerDescriptions().forEach(server -> removed.add(server.getAddress()));
+        event.getNewDescription().getServerDescriptions().forEach(server -> removed.remove(server.getAddress()));
         primary = event.getNewDescription().getServerDescriptions().stream()
                 .filter(server -> server.getType() == ServerType.REPLICA_SET_PRIMARY)
                 .map(ServerDescription::getAddress)
@@ -131,7 +145,8 @@ public final class RequestWatchdog
     }
 
     @Override
-    public void serverHeartbeatSucceeded(ServerHeartbeatSucceededEvent event) {
+    public synchronized void serverHeartbeatSucceeded(ServerHeartbeatSucceededEvent event) {
+        removed.forEach(server -> forEachWaitingOn(server, this::missedHeartbeat));
         forEachWaitingOn(
                 event.getConnectionId().getServerId().getAddress(),
                 (_, request) -> request.silentSinceNanos = OptionalLong.empty());
@@ -171,12 +186,15 @@ public final class RequestWatchdog
             return;
         }
         String problem = request.server + " of the " + role + " does not reply to '" + request.name + "'.";
-        // A replaced primary cannot commit the write.
-        if (request.harmless || !primary.orElse(request.server).equals(request.server)) {
+        long silentNanos = Clock.SYSTEM.nanos() - request.silentSinceNanos.getAsLong();
+        boolean replaced = !primary.orElse(request.server).equals(request.server);
+        if (request.harmless || (replaced && silentNanos >= RETRANSMISSION_PERIOD.toNanos())) {
             output.warn(problem);
-        } else if (Clock.SYSTEM.nanos() - request.silentSinceNanos.getAsLong()
-                < workers.silentWriteTimeout().toNanos()) {
-            output.status(() -> problem + " If that host is down, kill this process and repeat the command.");
+        } else if (silentNanos < workers.silentWriteTimeout().toNanos()) {
+            output.status(() -> problem
+                    + (replaced
+                            ? " Waiting up to two minutes, until that write can no longer arrive."
+                            : " If that host is down, kill this process and repeat the command."));
             return;
         } else {
             output.warn(problem
