@@ -53,8 +53,12 @@ final class SourceCollation {
 
     /** Returns the collation on the member that supplies the documents, which may be another secondary. A failure closes the cursors. */
     Collation of(List<ShardCursor> cursors) {
-        if (!needsListing || cursors.isEmpty() || ReadTimes.readsPrimary(operation)) {
+        if (!needsListing || cursors.isEmpty()) {
             return expected;
+        }
+        if (ReadTimes.readsPrimary(operation)) {
+            Optional<RawDocument> reported = cursors.getFirst().reportedCollation();
+            return reported.isPresent() ? Collation.of(reported) : expected;
         }
         try {
             return read(cursors.getFirst().openOnSameMember(command(), listing()))

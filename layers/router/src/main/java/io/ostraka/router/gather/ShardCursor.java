@@ -88,6 +88,11 @@ public final class ShardCursor {
         fragments.ifPresent(DocumentFragments::close);
     }
 
+    /** Returns the collation that the shard reported for a transaction's aggregation. Call it before the first fetch. */
+    public Optional<RawDocument> reportedCollation() {
+        return Optional.ofNullable(opening.find("collation")).map(RawCursor::document);
+    }
+
     public ShardId shard() {
         return shard;
     }

@@ -240,6 +240,22 @@ class ConsistencyTest {
     }
 
     @Test
+    void aJoinUsesTheCollationOfACollectionThatItsTransactionCreated() {
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            data.database()
+                    .runCommand(session, Document.parse("{create: 'made', collation: {locale: 'en', strength: 2}}"));
+            var made = data.database().getCollection("made");
+            made.insertOne(session, new Document("s", "A"));
+            List<Document> join = List.of(
+                    new Document("$unionWith", "absent"),
+                    new Document("$limit", 1),
+                    Document.parse("{$match: {s: 'a'}}"));
+            assertThat(made.aggregate(session, join).first()).isNotNull();
+        }
+    }
+
+    @Test
     void aSnapshotOutlivesTheDropOfItsDatabase() {
         try (ClientSession session = client.startSession(
                 ClientSessionOptions.builder().snapshot(true).build())) {

@@ -11,6 +11,7 @@ import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -115,13 +116,32 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             write(request, operation);
             return FirstBatch.of(List.of(), asked.namespace(), OptionalInt.empty(), cursors, operation);
         }
-        return cursors.open(
+        RawDocument reply = cursors.open(
                 cursor(request, operation),
                 asked.namespace(),
                 BatchReply.first(asked.namespace(), request.firstBatch()),
                 singleBatch,
                 false,
                 operation);
+        return operation.isInTransaction() && operation.client().ofCluster()
+                ? withCollation(reply, request, operation)
+                : reply;
+    }
+
+    /** Reports the collation in a transaction if it differs from the one that a router finds with {@code listCollections}. */
+    private RawDocument withCollation(RawDocument reply, AggregateRequest request, Operation operation) {
+        if (request.collection().isEmpty()) {
+            return reply;
+        }
+        Namespace namespace =
+                new Namespace(request.database(), request.collection().get());
+        BsonDocument used = collation(request, operation).toDocument();
+        return used.equals(reading.collation(namespace, request.collation()).toDocument())
+                ? reply
+                : new RawBuilder()
+                        .elements(reply)
+                        .put("collation", RawDocument.of(used))
+                        .build();
     }
 
     private static boolean isChangeStream(AggregateRequest request) {
