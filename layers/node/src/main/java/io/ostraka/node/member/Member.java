@@ -39,6 +39,7 @@ import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
+import io.ostraka.node.set.PriorityTakeover;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
@@ -238,6 +239,7 @@ public final class Member implements AutoCloseable {
 
     /** Brings the group to its configuration, again and again: a change may have found a member that was away. */
     private void followConfig(Operation untilOver) {
+        PriorityTakeover takeover = new PriorityTakeover(set);
         while (true) {
             try {
                 set.changes().followAgain(untilOver);
@@ -251,6 +253,7 @@ public final class Member implements AutoCloseable {
             }
             try {
                 untilOver.sleep(Duration.ofNanos(FOLLOWS_AGAIN_NANOS));
+                takeover.poll(untilOver);
             } catch (CommandException over) {
                 return;
             }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds the secondary to which a primary hands over. It polls in parallel, so that a silent member hides no other. */
@@ -31,12 +32,17 @@ final class SuccessorSearch {
 
     /** Returns an electable member that has caught up. Each member can reply once, however short the period is. */
     Optional<UUID> find(long catchUpMillis, Operation operation) {
+        return find(_ -> true, catchUpMillis, operation);
+    }
+
+    Optional<UUID> find(Predicate<UUID> eligible, long catchUpMillis, Operation operation) {
         long wanted = set.parts().views().time();
         Deadline deadline = Deadline.in(set.parts().clock(), Math.max(1, catchUpMillis));
         KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
         List<SetConfig.Member> members = known.config().members().stream()
                 .filter(SetConfig.Member::isElectable)
                 .filter(member -> !set.parts().self().equals(known.ids().get(member.id())))
+                .filter(member -> eligible.test(known.ids().get(member.id())))
                 .toList();
         Map<SetConfig.Member, CompletableFuture<Optional<Candidate>>> pending = new HashMap<>();
         Set<SetConfig.Member> unprobed = new HashSet<>(members);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.WriteConcern;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The primary changes during an initial sync, or under a long election timeout. */
+/** The primary changes during an initial sync, under writes, or under a long election timeout. */
 @Timeout(180)
 class PrimaryChangeTest {
     @TempDir
@@ -63,6 +66,24 @@ class PrimaryChangeTest {
                         primary,
                         config ->
                                 config.getList("members", Document.class).get(1).put("priority", priority)));
+    }
+
+    @Test
+    @Tag("long")
+    void aHigherPriorityTakesOverUnderSteadyWrites() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 2);
+        try (MongoClient client =
+                MongoClients.create("mongodb://" + nodes.getFirst().address() + "/?replicaSet=rs")) {
+            data(client).insertOne(new Document());
+            AtomicInteger written = new AtomicInteger(1);
+            setSecondPriority(nodes.getFirst(), 5);
+            Awaiting.await(Duration.ofSeconds(40), () -> {
+                data(client).insertOne(new Document());
+                written.incrementAndGet();
+                return raft(nodes.getLast()).leadership().isPresent();
+            });
+            assertThat(data(client).countDocuments()).isEqualTo(written.get());
+        }
     }
 
     /** Adds a member that stays in initial sync until its files are unlocked. */
