@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardKeyIndexSyncTest {
     private static final String COMPOUND = "{name: 'ab', key: {a: 1, b: 1}}";
     private static final String UNIQUE_COMPOUND = "{name: 'ab', key: {a: 1, b: 1}, unique: true}";
+    private static final String TTL = "{name: 'ttl', key: {a: 1}, expireAfterSeconds: 60}";
     private static final String DROP_COMPOUND = "{dropIndexes: 'c', index: 'ab'}";
     private static final String INSERT = "{insert: 'c', documents: [{a: 1, b: 1}]}";
 
@@ -101,6 +102,30 @@ class ShardKeyIndexSyncTest {
     void theSourcesReplacementKeepsItsName() throws IOException {
         copy("a", UNIQUE_COMPOUND);
         source.run(DROP_COMPOUND, create("{name: 'byA', key: {a: 1}}"));
+        assertCutoverLeaves("byA");
+    }
+
+    @Test
+    void aNewTtlAppliesToTheKeysIndexUnderAnotherName() throws IOException {
+        copy("a", "{name: 'b', key: {b: 1}}");
+        source.run(create(TTL));
+        assertCutoverLeaves("a_1", "b");
+        assertThat(target.collection("c").listIndexes())
+                .extracting(index -> index.get("expireAfterSeconds", (Number) 0).intValue())
+                .contains(60);
+    }
+
+    @Test
+    void aDroppedTtlIndexIsReplaced() throws IOException {
+        copy("a", TTL);
+        source.run("{dropIndexes: 'c', index: 'ttl'}");
+        assertCutoverLeaves("a_1__id_1");
+    }
+
+    @Test
+    void aPlainIndexCanReplaceATtlIndex() throws IOException {
+        copy("a", TTL);
+        source.run("{dropIndexes: 'c', index: 'ttl'}", create("{name: 'byA', key: {a: 1}}"));
         assertCutoverLeaves("byA");
     }
 

@@ -66,17 +66,20 @@ public record SchemaDiff(Definition wanted, Definition actual) {
         });
         List<BsonDocument> all = new ArrayList<>(options.isEmpty() ? List.of() : List.of(options));
         for (BsonDocument index : wanted.indexes()) {
-            actual.indexes().stream()
-                    .filter(each -> Indexes.compatible(index, each))
-                    .map(each -> Indexes.changes(
-                            retainedKeyIndex().filter(each::equals).isPresent()
-                                    ? Bsons.without(index, List.of("hidden"))
-                                    : index,
-                            each))
-                    .filter(changes -> !changes.isEmpty())
-                    .forEach(changes -> all.add(doc("index", Bsons.merge(doc("name", text(index, "name")), changes))));
+            for (BsonDocument present : actual.indexes()) {
+                BsonDocument changes = corresponds(present, index) ? changes(index, present) : doc();
+                if (!changes.isEmpty()) {
+                    all.add(doc("index", Bsons.merge(doc("name", text(present, "name")), changes)));
+                }
+            }
         }
         return all;
+    }
+
+    private BsonDocument changes(BsonDocument index, BsonDocument present) {
+        boolean staysVisible =
+                !isWanted(present) || retainedKeyIndex().filter(present::equals).isPresent();
+        return Indexes.changes(staysVisible ? Bsons.without(index, List.of("hidden")) : index, present);
     }
 
     List<BsonDocument> missingIndexes() {
@@ -100,13 +103,24 @@ public record SchemaDiff(Definition wanted, Definition actual) {
         if (supporting.isEmpty() || !extraIndexes().containsAll(supporting)) {
             return Optional.empty();
         }
-        List<BsonDocument> all = Stream.concat(wanted.indexes().stream(), actual.indexes().stream())
-                .toList();
         return wanted.indexes().stream()
                 .filter(actual.placement()::isSupportedBy)
-                .filter(index -> actual.indexes().stream().noneMatch(present -> Indexes.conflict(index, present)))
+                .filter(this::canCreate)
                 .findFirst()
-                .or(() -> Optional.of(Indexes.onShardKey(actual.placement().key(), all)));
+                .or(() -> Optional.of(newKeyIndex()));
+    }
+
+    /** Appends {@code _id} to the shard key if a TTL index, which cannot exist beside a plain one, has that pattern. */
+    private BsonDocument newKeyIndex() {
+        List<BsonDocument> all = Stream.concat(wanted.indexes().stream(), actual.indexes().stream())
+                .toList();
+        BsonDocument key = actual.placement().key();
+        BsonDocument exact = Indexes.onShardKey(key, all);
+        return canCreate(exact) ? exact : Indexes.onShardKey(Bsons.merge(key, doc("_id", 1)), all);
+    }
+
+    private boolean canCreate(BsonDocument index) {
+        return actual.indexes().stream().noneMatch(present -> Indexes.conflict(index, present));
     }
 
     /** Returns the index that stays, and stays visible, only for the target's shard key, which can differ from the source's. */
@@ -147,11 +161,13 @@ public record SchemaDiff(Definition wanted, Definition actual) {
                 && wanted.indexes().stream().noneMatch(index -> Indexes.conflict(index, present));
     }
 
-    /** Returns whether an index enforces uniqueness that neither the source nor the target's shard key requires. */
+    /** Returns whether an index enforces uniqueness or expiry that neither the source nor the target's shard key requires. */
     private boolean isObsoleteConstraint(BsonDocument present) {
-        return Bsons.flag(present, "unique")
+        boolean constrains = Bsons.flag(present, "unique")
+                ? !Bsons.flag(actual.placement().fields(), "unique")
+                : present.containsKey(Indexes.TTL);
+        return constrains
                 && supportingIndexes().contains(present)
-                && !Bsons.flag(actual.placement().fields(), "unique")
                 && wanted.indexes().stream().noneMatch(index -> Indexes.sameDefinition(index, present));
     }
 
@@ -170,8 +186,13 @@ public record SchemaDiff(Definition wanted, Definition actual) {
                 .toList();
     }
 
+    /** Returns whether an index stands for a wanted one. An index that the server needs can have another name. */
+    private boolean corresponds(BsonDocument present, BsonDocument index) {
+        return isImplicit(present) ? Indexes.sameDefinition(index, present) : Indexes.compatible(index, present);
+    }
+
     private boolean satisfies(BsonDocument present, BsonDocument index) {
-        return (isImplicit(present) ? Indexes.sameDefinition(index, present) : Indexes.compatible(index, present))
+        return corresponds(present, index)
                 && (!index.containsKey("global")
                         || present.containsKey("global")
                         || !actual.placement().isSharded());
