@@ -51,6 +51,10 @@ final class InsertionOrder {
     private final boolean declared;
     private final boolean observedInserts;
     private final Set<String> roseInCopy = new HashSet<>();
+
+    /** The fields by which the input or the observed inserts were sorted, by an import or because they rise. */
+    private final Set<String> sortFields = new HashSet<>();
+
     private Sample sample;
 
     /** The documents that stand for the latest period without being evidence of the order. */
@@ -65,10 +69,10 @@ final class InsertionOrder {
         declared = time.isPresent();
         List<SampledDocument> recent = input.recentInserts();
         observedInserts = recent.size() >= MIN_OBSERVED_INSERTS;
-        sample =
-                !observedInserts || Imports.sortField(recent, profiles.values()).isPresent()
-                        ? input.withRecentInserts(List.of())
-                        : input;
+        if (observedInserts) {
+            Imports.sortField(recent, profiles.values()).ifPresent(sortFields::add);
+        }
+        sample = !observedInserts || !sortFields.isEmpty() ? input.withRecentInserts(List.of()) : input;
         Optional<String> copyClock = ignoreCopiedInserts(time);
         if (time.isPresent()) {
             sample = sample.withDocuments(byTime(time.get().text()));
@@ -199,7 +203,7 @@ final class InsertionOrder {
         return orders;
     }
 
-    /** Returns whether only the inferred order shows that a key's first field, which has many values, does not rise. */
+    /** Returns whether only the inferred order shows that a key's first field does not rise. */
     boolean isUnconfirmed(ShardKey key) {
         FieldProfile field = profiles.get(key.fields().getFirst());
         return !declared
@@ -207,6 +211,7 @@ final class InsertionOrder {
                 && !key.isHashed(0)
                 && field != null
                 && ((field.mayRise() && field.isUnique())
+                        || (!certain && sortFields.contains(field.path()))
                         || (field.mayRiseInGroups() && (field.mayRise() || arrivesInGroups(field))));
     }
 
@@ -401,6 +406,7 @@ final class InsertionOrder {
             int end = (int) ((long) ordered.size() * tenths / 10);
             Optional<String> sorted = Imports.sortField(ordered.subList(0, end), profiles.values());
             if (sorted.isPresent()) {
+                sortFields.add(sorted.get());
                 certain = false;
                 adopt(
                         Imports.shuffle(ordered, List.of(new Imports.Span(0, end, sorted.get())), counters),

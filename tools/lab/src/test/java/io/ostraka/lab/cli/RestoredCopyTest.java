@@ -94,6 +94,17 @@ class RestoredCopyTest {
     }
 
     @Test
+    void insertsSortedByAFieldCountAgainstItsRangedKey() {
+        LabRun run = insertAndRank(
+                "round",
+                IntStream.range(0, 6_000)
+                        .mapToObj(i -> withRandomId(i).append("round", i / 50))
+                        .toList());
+        assertThat(run.json().getList("candidates", Document.class).getFirst())
+                .containsEntry("key", new Document("round", "hashed"));
+    }
+
+    @Test
     void aTenantThatBecomesBusyIsNotACounter() {
         LabRun run = insertAndRank(
                 "tenant",
