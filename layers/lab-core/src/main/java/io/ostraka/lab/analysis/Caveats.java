@@ -58,7 +58,7 @@ final class Caveats {
         }
         if (data.collection().indexes().isEmpty() && !data.collection().isTimeSeries()) {
             notes.add(
-                    "The indexes are unknown. A unique index rules out most keys; use a dump with metadata, or declare it with --unique.");
+                    "The indexes are unknown. A unique index rules out most keys; use a dump with metadata, or declare it with --unique when you analyze one collection.");
         }
         return notes;
     }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -47,8 +46,7 @@ public record DatabaseSample(
             throw new LabException(
                     "the input has no collection of the database " + Formats.excerpt(name) + " that can be analyzed");
         }
-        DatabaseWorkload workload = new DatabaseWorkload(
-                name, listed.stream().map(each -> each.namespace().collection()).collect(Collectors.toSet()));
+        DatabaseWorkload workload = new DatabaseWorkload(name, listed);
         log.accept(workload.reader());
         workload.noteLimits(diagnostics);
         int size = Math.min(sampleSize, MAX_DOCUMENTS / listed.size());

@@ -1,5 +1,6 @@
 package io.ostraka.lab.input;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -23,15 +25,21 @@ public final class DatabaseWorkload {
 
     private final String database;
     private final Map<String, CollectionWorkload> workloads = new TreeMap<>();
+    private final Map<String, RawDocument> defaultCollations = new TreeMap<>();
     private final LogReader reader = new LogReader(this::accept);
     private final TransactionCollector transactions = new TransactionCollector();
     private final Set<Join> sampledJoins = new HashSet<>();
     private long ignored;
 
-    public DatabaseWorkload(String database, Set<String> collections) {
+    public DatabaseWorkload(String database, List<CollectionInfo> collections) {
         this.database = database;
-        collections.forEach(name -> workloads.put(
-                name, new CollectionWorkload(MAX_QUERIES_PER_COLLECTION, QuerySampler.MAX_BYTES / collections.size())));
+        for (CollectionInfo collection : collections) {
+            String name = collection.namespace().collection();
+            collection.collation().ifPresent(collation -> defaultCollations.put(name, collation));
+            workloads.put(
+                    name,
+                    new CollectionWorkload(MAX_QUERIES_PER_COLLECTION, QuerySampler.MAX_BYTES / collections.size()));
+        }
     }
 
     public LogReader reader() {
@@ -48,7 +56,8 @@ public final class DatabaseWorkload {
         transactions.add(statement);
         if (!statement.repeated()) {
             workload.add(statement);
-            for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views())) {
+            Optional<RawDocument> collation = Optional.ofNullable(defaultCollations.get(statement.collection()));
+            for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), collation)) {
                 if (workloads.containsKey(read.collection())) {
                     workloads.get(read.collection()).add(read);
                     read.query().join().filter(_ -> statement.isSampledJoin()).ifPresent(sampledJoins::add);

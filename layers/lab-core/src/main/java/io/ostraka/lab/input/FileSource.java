@@ -114,8 +114,10 @@ public final class FileSource {
                 }));
         metadataFile(documents)
                 .filter(_ -> indexes.isEmpty() && options.isEmpty())
-                .ifPresent(file -> diagnostics.note(
-                        file + " lists no indexes and may be damaged. Name any unique indexes with --unique."));
+                .ifPresent(
+                        file -> diagnostics.note(
+                                file
+                                        + " lists no indexes and may be damaged. When you analyze one collection, name any unique indexes with --unique."));
 
         return new CollectionInfo(namespace, indexes, options, Optional.empty(), false, List.of());
     }

@@ -5,6 +5,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Join;
 import io.ostraka.lab.model.Query;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
@@ -24,26 +25,28 @@ final class JoinParser {
 
     private JoinParser() {}
 
-    static List<ForeignRead> parse(LogReader.Statement statement, Views views) {
+    static List<ForeignRead> parse(LogReader.Statement statement, Views views, Optional<RawDocument> defaultCollation) {
         if (statement.truncated()) {
             return List.of();
         }
+        Optional<RawDocument> collation =
+                QueryParser.collation(statement.body()).or(() -> defaultCollation);
+        // The router runs all joins in a transaction or under a collation.
+        boolean onShards = !statement.command().containsKey("autocommit")
+                && Collation.of(collation).isSimple();
         return JoinFilters.of(statement.collection(), statement.body().getArray("pipeline", new BsonArray())).stream()
                 .map(filter -> views.options().containsKey(filter.collection()) ? throughView(filter, views) : filter)
                 .map(filter -> {
-                    // The router runs all joins of a transaction.
-                    Join join = new Join(
-                            filter.source(),
-                            filter.localField().filter(_ -> !statement.command().containsKey("autocommit")),
-                            filter.fields());
+                    Join join = new Join(filter.source(), filter.localField().filter(_ -> onShards), filter.fields());
                     String shape = filter.stage() + " in " + Formats.name(filter.source()) + " "
-                            + QueryParser.shape(filter.example());
+                            + QueryParser.shape(filter.example())
+                            + (Collation.of(collation).isSimple() ? "" : " with collation");
                     Query query = new Query(
                             shape.intern(),
                             false,
                             FilterParser.parse(filter.constants(), Variables.NONE),
                             List.of(),
-                            Optional.empty(),
+                            collation,
                             Variables.NONE,
                             List.of(),
                             QueryParser.readFlags(statement.command()),

@@ -44,6 +44,10 @@ public final class LogReader {
             return name.equals("join");
         }
 
+        Statement repeatedIn(BsonDocument enclosing) {
+            return new Statement(name, database, collection, body, enclosing, entry, truncated, true);
+        }
+
         /** Returns the inserted documents, which logs often omit. */
         List<BsonValue> documents() {
             return body.isDocument("document")
@@ -84,6 +88,7 @@ public final class LogReader {
     /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
     private final Set<String> loggedStatements = new HashSet<>();
 
+    private final PendingWrites pendingWrites = new PendingWrites();
     private final IndirectUses indirectUses = new IndirectUses();
     private boolean sampled;
     private boolean profiledWithoutSession;
@@ -91,6 +96,10 @@ public final class LogReader {
     private long unattributed;
     private BsonDocument attributes = new BsonDocument();
     private boolean repeated;
+
+    /** The connection of the current log entry if it is a write statement, or else empty. */
+    private String writingConnection = "";
+
     private Views views = Views.NONE;
 
     LogReader(Consumer<Statement> sink) {
@@ -109,6 +118,7 @@ public final class LogReader {
     public void add(BsonDocument record) {
         attributes = new BsonDocument();
         repeated = false;
+        writingConnection = "";
         sampled |= record.containsKey("cmdName");
         if (record.isString("msg")) {
             if (text(record, "msg").equals("Slow query")) {
@@ -134,12 +144,16 @@ public final class LogReader {
         BsonDocument operation = entry.getDocument("attr");
         String type = typeOf(operation, "type");
         if (isStatement(type)) {
+            writingConnection = text(entry, "ctx");
             if (loggedStatements.size() < MAX_CONNECTIONS) {
                 loggedStatements.add(text(entry, "ctx"));
             }
-        } else if (loggedStatements.remove(text(entry, "ctx"))
-                && text(operation, "ns").endsWith(".$cmd")) {
-            repeated = true;
+        } else if (loggedStatements.remove(text(entry, "ctx"))) {
+            repeated = text(operation, "ns").endsWith(".$cmd");
+            List<Statement> writes = pendingWrites.take(text(entry, "ctx"));
+            if (repeated && operation.get("command") instanceof BsonDocument command) {
+                writes.forEach(write -> sink.accept(write.repeatedIn(command)));
+            }
         }
         addOperation(
                 operation,
@@ -226,7 +240,7 @@ public final class LogReader {
     private void addStatement(
             String name, String namespace, BsonDocument statement, BsonDocument command, boolean truncated) {
         Views.Read read = views.resolve(namespace.substring(namespace.indexOf('.') + 1), statement);
-        sink.accept(new Statement(
+        Statement parsed = new Statement(
                 name,
                 databaseOf(namespace),
                 read.collection(),
@@ -234,7 +248,11 @@ public final class LogReader {
                 command,
                 attributes,
                 truncated,
-                repeated));
+                repeated);
+        sink.accept(parsed);
+        if (!writingConnection.isEmpty()) {
+            pendingWrites.add(writingConnection, parsed);
+        }
     }
 
     /** Finds the command name in any position, because JSON tools may reorder fields. */

@@ -73,10 +73,7 @@ final class QueryParser {
             routable.remove("$where");
             filter = FilterParser.parse(routable, variables);
         }
-        Optional<RawDocument> collation = Optional.of(
-                        first(statement, "collation").asDocument())
-                .filter(given -> !given.isEmpty())
-                .map(Query::portableCollation);
+        Optional<RawDocument> collation = collation(statement);
         List<String> sortFields =
                 sort.keySet().stream().filter(field -> !field.startsWith("$")).toList();
         String shape = name + " " + shape(source) + (sortFields.isEmpty() ? "" : " sort " + Formats.shell(sort))
@@ -93,6 +90,12 @@ final class QueryParser {
                 write ? writeFlags(statement) : readFlags(command),
                 assignments(first(statement, "u", "updateMods", "update")),
                 Optional.empty()));
+    }
+
+    static Optional<RawDocument> collation(BsonDocument statement) {
+        return Optional.of(first(statement, "collation").asDocument())
+                .filter(given -> !given.isEmpty())
+                .map(Query::portableCollation);
     }
 
     private static Set<Query.Flag> writeFlags(BsonDocument statement) {

@@ -6,12 +6,14 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.input.DatabaseSample;
+import io.ostraka.lab.input.TransactionFields;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Scenario;
+import io.ostraka.lab.model.TransactionShape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,6 +48,7 @@ public final class DatabasePlanner {
     private final long bytes;
     private final long operations;
     private final Optional<Zoning> zoning;
+    private final List<Map<String, Set<String>>> inferredFields;
     private final Map<String, String> unchanged;
     private final Map<String, Analysis> analyses = new TreeMap<>();
     private final Map<String, List<KeyChoice>> choices = new TreeMap<>();
@@ -57,6 +60,7 @@ public final class DatabasePlanner {
         this.scenario = scenario;
         this.progress = progress;
         bytes = input.bytes();
+        inferredFields = TransactionFields.infer(input);
         operations = input.collections().stream()
                 .mapToLong(data -> data.totalQueries() + data.inserts())
                 .sum();
@@ -208,7 +212,9 @@ public final class DatabasePlanner {
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .flatMap(entry -> entry.getKey().sharedValues().stream())
                 .flatMap(fields -> fields.getOrDefault(collection, Set.of()).stream());
-        return Stream.concat(joined, written)
+        Stream<String> inferred =
+                inferredFields.stream().flatMap(fields -> fields.getOrDefault(collection, Set.of()).stream());
+        return Stream.concat(Stream.concat(joined, written), inferred)
                 .filter(field -> field.matches("[^$.]+(\\.[^$.]+)*"))
                 .distinct()
                 .limit(6)
@@ -224,13 +230,15 @@ public final class DatabasePlanner {
                 keptGroups,
                 input.workload(),
                 scenario.shards());
-        Map<String, JointChoice.Placement> placements = search.optimize(analyses.values().stream()
-                .map(Analysis::data)
-                .filter(data -> scenario.target() == Product.OSTRAKA
-                        && !isZoned(name(data))
-                        && !data.collection().isTimeSeries())
-                .map(DatabasePlanner::name)
-                .collect(Collectors.toSet()));
+        Map<String, JointChoice.Placement> placements = search.optimize(
+                analyses.values().stream()
+                        .map(Analysis::data)
+                        .filter(data -> scenario.target() == Product.OSTRAKA
+                                && !isZoned(name(data))
+                                && !data.collection().isTimeSeries())
+                        .map(DatabasePlanner::name)
+                        .collect(Collectors.toSet()),
+                inferredFields);
         Map<String, Namespace> leaders = new HashMap<>();
         List<DatabasePlan.ShardedCollection> sharded = new ArrayList<>();
         for (Analysis analysis : analyses.values().stream()
@@ -261,6 +269,10 @@ public final class DatabasePlanner {
             notes.add("The input holds " + Formats.bytes((double) bytes) + ". The projection to "
                     + Formats.bytes((double) scenario.bytes())
                     + " (--size) assumes that collections and frequent values keep their share.");
+        }
+        if (input.workload().transactions().keySet().stream().anyMatch(TransactionShape::omitsValues)) {
+            notes.add(
+                    "The log omits the documents or filters of some writes in transactions. The plan assumes that they have the key value of the other statements; if not, more transactions span shards.");
         }
         if (!keptGroups.isEmpty()) {
             notes.add(keptGroups.keySet().stream().map(Formats::name).collect(Collectors.joining(", "))

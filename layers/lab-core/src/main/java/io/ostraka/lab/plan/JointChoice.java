@@ -58,8 +58,8 @@ final class JointChoice {
     }
 
     /** Improves the placements until no step lowers the cost. Only the given collections may be colocated. */
-    Map<String, Placement> optimize(Set<String> colocatable) {
-        List<Set<Field>> related = relatedFields();
+    Map<String, Placement> optimize(Set<String> colocatable, List<Map<String, Set<String>>> inferred) {
+        List<Set<Field>> related = relatedFields(inferred);
         double before;
         do {
             before = cost(current);
@@ -122,7 +122,7 @@ final class JointChoice {
     }
 
     /** Returns the sets of fields that joins or transactions show to hold the same values. */
-    private List<Set<Field>> relatedFields() {
+    private List<Set<Field>> relatedFields(List<Map<String, Set<String>>> inferred) {
         List<Set<Field>> sets = new ArrayList<>();
         joins.forEach((foreign, counts) -> counts.keySet()
                 .forEach(join -> join.localField()
@@ -133,18 +133,18 @@ final class JointChoice {
                                         new Field(foreign, join.foreignFields().getFirst()))))));
         long total = transactions.values().stream().mapToLong(count -> count).sum();
         transactions.forEach((shape, count) -> {
-            // Rare shapes come from values that are equal by chance.
-            if (count * 50 >= total) {
-                shape.sharedValues()
-                        .forEach(shared -> relate(
-                                sets,
-                                shared.entrySet().stream()
-                                        .flatMap(entry ->
-                                                entry.getValue().stream().map(name -> new Field(entry.getKey(), name)))
-                                        .toList()));
+            if (TransactionShape.isFrequent(count, total)) {
+                shape.sharedValues().forEach(shared -> relate(sets, fieldsOf(shared)));
             }
         });
+        inferred.forEach(pair -> relate(sets, fieldsOf(pair)));
         return sets;
+    }
+
+    private static List<Field> fieldsOf(Map<String, Set<String>> namesByCollection) {
+        return namesByCollection.entrySet().stream()
+                .flatMap(entry -> entry.getValue().stream().map(name -> new Field(entry.getKey(), name)))
+                .toList();
     }
 
     private static void relate(List<Set<Field>> sets, List<Field> fields) {
