@@ -29,6 +29,7 @@ final class EvaluationMemory implements AutoCloseable {
 
     private static final int SMALL_OPERANDS = 64;
     private static final int WORK_BETWEEN_CHECKS = 4096;
+    private static final int DECIMAL_WORK = 512;
     private static final int ENTRY_HEAP_BYTES = 128;
     private static final int PAIR_HEAP_BYTES = 320;
 
@@ -63,7 +64,8 @@ final class EvaluationMemory implements AutoCloseable {
                 || result instanceof BsonNull
                 || (result instanceof BsonString text && text.getValue().length() < SMALL_OPERANDS)) {
             held = mark;
-            addWork(1);
+            // A function of decimals, such as $acos, can take milliseconds.
+            addWork(result.isDecimal128() ? DECIMAL_WORK : 1);
             return result;
         }
         ValueSize size = new ValueSize(operator).add(result);

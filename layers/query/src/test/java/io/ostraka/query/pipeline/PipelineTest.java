@@ -19,6 +19,7 @@ import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.bson.BsonArray;
@@ -270,6 +271,22 @@ class PipelineTest {
         assertThat(sent.getFirst().toBson().getDocument("document")).containsOnlyKeys("$textScore");
         assertThat(split.router().open(DocumentStream.of(sent), CONTEXT).toList())
                 .isEqualTo(docs("[{s: 1.5}]"));
+    }
+
+    @Test
+    void aLoopOverDecimalFunctionsChecksForInterruption() {
+        AtomicInteger checks = new AtomicInteger();
+        RunContext counting = new RunContext(
+                CONTEXT.nowMillis(),
+                CONTEXT.clusterTime(),
+                checks::incrementAndGet,
+                CONTEXT.random(),
+                QueryLimits.DEFAULT);
+        Pipeline roots = Pipeline.parse(
+                docs("[{$set: {a: {$map: {input: {$range: [0, '$n']}, in: {$sqrt: {$toDecimal: '$$this'}}}}}}]"));
+        assertThat(roots.open(DocumentStream.of(docs("[{n: 100}]")), counting).toList())
+                .hasSize(1);
+        assertThat(checks).hasValueGreaterThan(10);
     }
 
     @Test
