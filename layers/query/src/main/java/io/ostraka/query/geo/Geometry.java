@@ -6,8 +6,10 @@ import com.google.common.geometry.S2Cell;
 import com.google.common.geometry.S2Point;
 import com.google.common.geometry.S2Polygon;
 import com.google.common.geometry.S2Polyline;
+import io.ostraka.core.memory.QueryMemory;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What lies somewhere: points, lines and polygons together. Immutable.
@@ -41,7 +43,13 @@ public record Geometry(
                 || polygons.stream().anyMatch(polygon -> other.crosses(polygon));
     }
 
+    /** Comparing two geometries takes time in proportion to the product of their parts. */
+    private void checkInterrupted() {
+        QueryMemory.checkInterruptedBefore(points.size() + lines.size() + polygons.size());
+    }
+
     private boolean has(S2Point point) {
+        checkInterrupted();
         // A line is as wide as the smallest cells, of which one has the point.
         return points.stream().anyMatch(each -> each.angle(point) <= SAME_PLACE)
                 || lines.stream().anyMatch(line -> line.mayIntersect(new S2Cell(point)))
@@ -49,10 +57,12 @@ public record Geometry(
     }
 
     private boolean crosses(S2Polyline line) {
+        checkInterrupted();
         return lines.stream().anyMatch(line::intersects) || polygons.stream().anyMatch(each -> crosses(each, line));
     }
 
     private boolean crosses(S2Polygon polygon) {
+        checkInterrupted();
         return lines.stream().anyMatch(line -> crosses(polygon, line))
                 || polygons.stream().anyMatch(polygon::intersects);
     }
@@ -64,14 +74,19 @@ public record Geometry(
 
     /** Whether all of another lies in this one's polygons. */
     boolean contains(Geometry other) {
-        return other.points.stream().allMatch(point -> polygons.stream().anyMatch(each -> contains(each, point)))
-                && other.lines.stream().allMatch(line -> polygons.stream().anyMatch(each -> contains(each, line)))
-                && other.polygons.stream()
-                        .allMatch(polygon -> polygons.stream().anyMatch(each -> each.contains(polygon)));
+        return other.points.stream().allMatch(point -> anyPolygon(each -> contains(each, point)))
+                && other.lines.stream().allMatch(line -> anyPolygon(each -> contains(each, line)))
+                && other.polygons.stream().allMatch(polygon -> anyPolygon(each -> each.contains(polygon)));
+    }
+
+    private boolean anyPolygon(Predicate<S2Polygon> test) {
+        checkInterrupted();
+        return polygons.stream().anyMatch(test);
     }
 
     /** A border belongs to what it is around. */
     static boolean contains(S2Polygon polygon, S2Point point) {
+        QueryMemory.checkInterruptedBefore(polygon.getNumVertices());
         return polygon.contains(point) || polygon.getDistance(point).radians() <= SAME_PLACE;
     }
 

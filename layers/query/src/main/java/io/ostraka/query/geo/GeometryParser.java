@@ -5,6 +5,7 @@ import com.google.common.geometry.S2Loop;
 import com.google.common.geometry.S2Point;
 import com.google.common.geometry.S2Polygon;
 import com.google.common.geometry.S2Polyline;
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +23,9 @@ public final class GeometryParser {
     /** Levels of collections within each other. */
     private static final int DEPTH_MAX = 20;
 
+    /** The heap for a small ring and its polygon, which each index their edges. */
+    private static final long RING_HEAP_BYTES = 1536;
+
     private static final String STRICT_WINDING = "urn:x-mongodb:crs:strictwinding:EPSG:4326";
 
     /** Says why something is no geometry; who asked for one decides which error that is. */
@@ -36,20 +40,31 @@ public final class GeometryParser {
     private final List<S2Point> points = new ArrayList<>();
     private final List<S2Polyline> lines = new ArrayList<>();
     private final List<S2Polygon> polygons = new ArrayList<>();
+    private final ExpansionMeter memory;
     private Optional<Geometry.Flat> flat = Optional.empty();
 
-    private GeometryParser() {}
+    private GeometryParser(ExpansionMeter memory) {
+        this.memory = memory;
+    }
 
     /** Reads GeoJSON or a pair of numbers: an array, or a document whose first two fields they are. */
     public static Geometry parse(BsonValue value) throws NoGeometry {
+        return parse(value, new ExpansionMeter());
+    }
+
+    static Geometry parse(BsonValue value, ExpansionMeter memory) throws NoGeometry {
         return value.isDocument() && value.asDocument().containsKey("type")
-                ? geoJson(value.asDocument())
+                ? geoJson(value.asDocument(), memory)
                 : point(pair(value));
     }
 
     /** Reads GeoJSON. */
     public static Geometry geoJson(BsonDocument document) throws NoGeometry {
-        GeometryParser parser = new GeometryParser();
+        return geoJson(document, new ExpansionMeter());
+    }
+
+    private static Geometry geoJson(BsonDocument document, ExpansionMeter memory) throws NoGeometry {
+        GeometryParser parser = new GeometryParser(memory);
         parser.read(document, 0);
         return new Geometry(parser.flat, parser.points, parser.lines, parser.polygons, true);
     }
@@ -216,7 +231,7 @@ public final class GeometryParser {
         return new S2Polyline(corners);
     }
 
-    private static S2Polygon polygon(BsonArray rings, boolean strict) throws NoGeometry {
+    private S2Polygon polygon(BsonArray rings, boolean strict) throws NoGeometry {
         if (rings.isEmpty()) {
             throw new NoGeometry("Polygon has no loops.");
         }
@@ -227,6 +242,7 @@ public final class GeometryParser {
             if (!distinct.add(each)) {
                 throw new NoGeometry("Polygon isn't valid; its loops cross: %s", Values.show(rings));
             }
+            memory.add(RING_HEAP_BYTES);
             S2Loop loop = loop(array(each));
             if (!strict) {
                 loop.normalize();

@@ -2,6 +2,7 @@ package io.ostraka.query.geo;
 
 import com.google.common.geometry.S2LatLngRect;
 import com.google.common.geometry.S2Region;
+import io.ostraka.core.memory.ExpansionMeter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,9 +75,13 @@ public record PlaneCells(int bits, double min, double max) {
     }
 
     /** Where the keys of points in an area are, in any order. */
-    public List<CellRange> of(Area area) {
+    public List<CellRange> of(Area area, ExpansionMeter memory) {
         List<CellRange> all = new ArrayList<>();
-        area.boxes().forEach(box -> add(box, all));
+        for (Area.Box box : area.boxes()) {
+            int before = all.size();
+            add(box, all);
+            memory.add(CellRange.HEAP_BYTES * (all.size() - before));
+        }
         return all;
     }
 

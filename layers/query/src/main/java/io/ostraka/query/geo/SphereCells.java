@@ -6,10 +6,13 @@ import com.google.common.geometry.S2CellId;
 import com.google.common.geometry.S2Point;
 import com.google.common.geometry.S2Region;
 import com.google.common.geometry.S2RegionCoverer;
+import io.ostraka.core.memory.ExpansionMeter;
+import io.ostraka.core.memory.QueryMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /**
  * The cells of the sphere in keys of indexes: a point's smallest cell, and cells that cover a line or a polygon. A cell is
@@ -33,17 +36,16 @@ public final class SphereCells {
 
     private SphereCells() {}
 
-    /** The keys of a geometry, each once. */
-    public static Set<Long> keys(Geometry geometry) {
-        Set<Long> keys = new LinkedHashSet<>();
+    /** Passes on the keys of a geometry, which can repeat. */
+    public static void forEachKey(Geometry geometry, LongConsumer action) {
         geometry.points()
-                .forEach(point -> keys.add(key(S2CellId.fromPoint(point).id())));
+                .forEach(point -> action.accept(key(S2CellId.fromPoint(point).id())));
         List<S2Region> regions = new ArrayList<>(geometry.lines());
         regions.addAll(geometry.polygons());
         for (S2Region region : regions) {
-            COVERER.getCovering(region).cellIds().forEach(cell -> keys.add(key(cell.id())));
+            QueryMemory.checkInterruptedBefore(regions.size());
+            COVERER.getCovering(region).cellIds().forEach(cell -> action.accept(key(cell.id())));
         }
-        return keys;
     }
 
     private static long key(long cell) {
@@ -51,26 +53,27 @@ public final class SphereCells {
     }
 
     /** Where the keys of all that meets some of these regions are, in any order. */
-    public static List<CellRange> of(List<? extends S2Region> regions) {
+    public static List<CellRange> of(List<? extends S2Region> regions, ExpansionMeter memory) {
         Set<CellRange> all = new LinkedHashSet<>();
         for (S2Region region : regions) {
+            QueryMemory.checkInterruptedBefore(regions.size());
             (region instanceof S2Cap ? CAP_COVERER : COVERER)
                     .getCovering(region)
                     .cellIds()
-                    .forEach(cell -> add(cell, all));
+                    .forEach(cell -> add(cell, all, memory));
         }
         return List.copyOf(all);
     }
 
     /** Where the keys of all that meets a geometry are, in any order. */
-    public static List<CellRange> of(Geometry geometry) {
+    public static List<CellRange> of(Geometry geometry, ExpansionMeter memory) {
         List<S2Region> regions = new ArrayList<>(geometry.lines());
         regions.addAll(geometry.polygons());
         // A point at the border of a cell is as well in the next one.
         geometry.points().forEach(point -> regions.add(around(point)));
         geometry.lines().forEach(line -> line.vertices().forEach(vertex -> regions.add(around(vertex))));
-        Set<CellRange> all = new LinkedHashSet<>(of(regions));
-        geometry.points().forEach(point -> add(S2CellId.fromPoint(point), all));
+        Set<CellRange> all = new LinkedHashSet<>(of(regions, memory));
+        geometry.points().forEach(point -> add(S2CellId.fromPoint(point), all, memory));
         return List.copyOf(all);
     }
 
@@ -79,13 +82,16 @@ public final class SphereCells {
     }
 
     /** What is within a cell, and the cells it is within. */
-    private static void add(S2CellId cell, Set<CellRange> all) {
-        all.add(new CellRange(key(cell.rangeMin().id()), key(cell.rangeMax().id())));
+    private static void add(S2CellId cell, Set<CellRange> all, ExpansionMeter memory) {
+        if (all.add(new CellRange(key(cell.rangeMin().id()), key(cell.rangeMax().id())))) {
+            memory.add(CellRange.HEAP_BYTES);
+        }
         for (int level = cell.level() - 1; level >= 0; level--) {
             long above = key(cell.parent(level).id());
             if (!all.add(new CellRange(above, above))) {
                 return; // Its ancestors were added with it.
             }
+            memory.add(CellRange.HEAP_BYTES);
         }
     }
 }

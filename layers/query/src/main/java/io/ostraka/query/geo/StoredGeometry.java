@@ -1,5 +1,6 @@
 package io.ostraka.query.geo;
 
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.query.geo.GeometryParser.NoGeometry;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
@@ -13,10 +14,11 @@ public final class StoredGeometry {
 
     /** All that are valid. */
     public static List<Geometry> valid(BsonValue value) {
+        ExpansionMeter memory = new ExpansionMeter();
         List<Geometry> found = new ArrayList<>();
         for (BsonValue each : each(value)) {
             try {
-                found.add(GeometryParser.parse(each));
+                found.add(GeometryParser.parse(each, memory));
             } catch (NoGeometry e) {
                 // An invalid one is nowhere.
                 continue;
@@ -27,9 +29,10 @@ public final class StoredGeometry {
 
     /** All of them, each valid. */
     public static List<Geometry> all(BsonValue value) throws NoGeometry {
+        ExpansionMeter memory = new ExpansionMeter();
         List<Geometry> found = new ArrayList<>();
         for (BsonValue each : each(value)) {
-            found.add(GeometryParser.parse(each));
+            found.add(GeometryParser.parse(each, memory));
         }
         return found;
     }

@@ -1,5 +1,6 @@
 package io.ostraka.query.index;
 
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.Interval;
@@ -19,9 +20,14 @@ public final class GeoBounds {
 
     /** The cells of an area, in an index of this method. */
     public static Intervals of(Area area, AccessMethod method) {
+        return of(area, method, new ExpansionMeter());
+    }
+
+    private static Intervals of(Area area, AccessMethod method, ExpansionMeter memory) {
         return switch (method) {
-            case AccessMethod.Sphere _ -> area.onSphere() ? intervals(SphereCells.of(area.regions())) : Intervals.ALL;
-            case AccessMethod.Planar planar -> intervals(cells(planar).of(area));
+            case AccessMethod.Sphere _ ->
+                area.onSphere() ? intervals(SphereCells.of(area.regions(), memory)) : Intervals.ALL;
+            case AccessMethod.Planar planar -> intervals(cells(planar).of(area, memory));
             case AccessMethod.Ordered _, AccessMethod.Placement _, AccessMethod.Wildcard _, AccessMethod.Text _ ->
                 Intervals.ALL;
         };
@@ -34,11 +40,15 @@ public final class GeoBounds {
 
     /** Those of the documents that match a filter. */
     static Intervals of(Filter filter, FieldPath path, AccessMethod method) {
+        return of(filter, path, method, new ExpansionMeter());
+    }
+
+    private static Intervals of(Filter filter, FieldPath path, AccessMethod method, ExpansionMeter memory) {
         return switch (filter) {
             case Filter.And(var all) -> {
                 Intervals best = Intervals.ALL;
                 for (Filter part : all) {
-                    Intervals next = of(part, path, method);
+                    Intervals next = of(part, path, method, memory);
                     // One document lies in many cells, so that two conditions cannot be taken together.
                     if (best.isAll()
                             || !next.isAll() && next.list().size() < best.list().size()) {
@@ -49,20 +59,20 @@ public final class GeoBounds {
             }
             case Filter.Or(var any) -> {
                 List<Interval> all = new ArrayList<>();
-                any.forEach(part -> all.addAll(of(part, path, method).list()));
+                any.forEach(part -> all.addAll(of(part, path, method, memory).list()));
                 yield Intervals.union(all);
             }
-            case Filter.Field(var where, var test) when where.equals(path) -> of(test, method);
+            case Filter.Field(var where, var test) when where.equals(path) -> of(test, method, memory);
             case Filter.Field _, Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ ->
                 Intervals.ALL;
         };
     }
 
-    private static Intervals of(ValueTest test, AccessMethod method) {
+    private static Intervals of(ValueTest test, AccessMethod method, ExpansionMeter memory) {
         return switch (test) {
-            case ValueTest.GeoWithin(var area, var unused) -> of(area, method);
+            case ValueTest.GeoWithin(var area, var unused) -> of(area, method, memory);
             case ValueTest.GeoIntersects(var geometry, var unused)
-            when method instanceof AccessMethod.Sphere -> intervals(SphereCells.of(geometry));
+            when method instanceof AccessMethod.Sphere -> intervals(SphereCells.of(geometry, memory));
             default -> Intervals.ALL;
         };
     }

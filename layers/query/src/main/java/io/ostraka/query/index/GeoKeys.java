@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.GEO_NOT_PAIR;
 import static io.ostraka.core.error.ErrorCode.GEO_OUT_OF_BOUNDS;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.geo.Geometry;
@@ -20,6 +21,8 @@ import org.bson.BsonValue;
 
 /** The cells a document's places lie in. */
 final class GeoKeys {
+    private static final long CELL_HEAP_BYTES = 160;
+
     private GeoKeys() {}
 
     /** Of GeoJSON and of pairs of numbers, on the sphere. */
@@ -27,6 +30,7 @@ final class GeoKeys {
         @Override
         public Parts of(RawDocument document) {
             Set<Long> cells = new LinkedHashSet<>();
+            ExpansionMeter memory = new ExpansionMeter();
             for (BsonValue value : GeoTests.values(document, path)) {
                 if (StoredGeometry.isEmpty(value)) {
                     continue;
@@ -38,7 +42,11 @@ final class GeoKeys {
                                     "Can't extract geo keys: %s  longitude/latitude is out of bounds",
                                     Values.show(value));
                         }
-                        cells.addAll(SphereCells.keys(geometry));
+                        SphereCells.forEachKey(geometry, cell -> {
+                            if (cells.add(cell)) {
+                                memory.add(CELL_HEAP_BYTES);
+                            }
+                        });
                     }
                 } catch (NoGeometry e) {
                     throw GEO_KEYS.because("Can't extract geo keys: %s  %s", Values.show(value), e.getMessage());

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyStringBuilder;
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
@@ -27,6 +28,8 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
     private static final int ORDINARY_PATH_LENGTH = 128;
 
     private static final long MAX_PATH_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / 4);
+
+    private static final long PART_HEAP_BYTES = 80;
 
     /** The part of one path and value. */
     private record At(String path, RawCursor valueOrEmptyArray) implements Part {
@@ -54,6 +57,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
 
     private final class Walk {
         private final List<Part> found = new ArrayList<>();
+        private final ExpansionMeter memory = new ExpansionMeter();
         private long arrays;
         private long pathBytes;
 
@@ -79,6 +83,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
             } else if (value.isArray() && !element) {
                 array(value, path);
             } else if (fields.has(FieldPath.of(path))) {
+                memory.add(PART_HEAP_BYTES);
                 found.add(new At(path, collation.fold(value)));
             }
         }
@@ -92,6 +97,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
                 value(element.copy(), path, true);
             }
             if (!any && fields.has(FieldPath.of(path))) {
+                memory.add(PART_HEAP_BYTES);
                 found.add(new At(path, null));
             }
         }

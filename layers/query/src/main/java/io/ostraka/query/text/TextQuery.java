@@ -1,6 +1,7 @@
 package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.value.Substrings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * What {@code $text} asks for: some of its words, all of its phrases, and none of what is refused.
@@ -77,7 +79,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             }
             String word = search.substring(start, end);
             if (refused) {
-                words.of(word, care()).forEach(each -> parts.refused.add(each.stem()));
+                words.forEachStem(word, care(), parts.refused::add);
             } else {
                 add(words, word, parts);
             }
@@ -87,8 +89,13 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
     }
 
     private void add(Words words, String text, Parts parts) {
-        words.of(text, care()).forEach(each -> parts.words.add(each.stem()));
-        words.of(text, Words.Care.NONE).forEach(each -> parts.stems.add(each.stem()));
+        words.forEachStem(text, care(), parts.words::add);
+        words.forEachStem(text, Words.Care.NONE, parts.stems::add);
+    }
+
+    private static boolean hasPhrase(String text, String phrase) {
+        QueryMemory.checkInterruptedBefore(text.length());
+        return Substrings.contains(text, phrase);
     }
 
     /** A text as phrases are looked for in it. */
@@ -131,21 +138,24 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
                 String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text);
-                phrasesLeft.removeIf(phrase -> Substrings.contains(seen, phrase));
-                refused[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> Substrings.contains(seen, phrase));
+                phrasesLeft.removeIf(phrase -> hasPhrase(seen, phrase));
+                refused[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> hasPhrase(seen, phrase));
                 Words tokenizer =
                         byLanguage.computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new);
-                List<Words.Word> words = tokenizer.of(text, care());
-                refused[0] |= !parts.refused.isEmpty()
-                        && tokenizer.all(text, care()).stream().anyMatch(word -> parts.refused.contains(word.stem()));
-                found[0] |= words.stream().anyMatch(word -> parts.words.contains(word.stem()));
+                if (!parts.refused.isEmpty()) {
+                    tokenizer.forEachStemWithStopWords(
+                            text, care(), stem -> refused[0] |= parts.refused.contains(stem));
+                }
                 // Sensitivity decides whether a document matches, but never changes its score.
-                TextScore.add(
-                        text,
-                        caseSensitive || diacriticSensitive ? tokenizer.of(text, Words.Care.NONE) : words,
-                        weight,
-                        parts.stems,
-                        scores);
+                TextScore score = new TextScore(parts.stems);
+                Consumer<String> match = stem -> found[0] |= parts.words.contains(stem);
+                if (caseSensitive || diacriticSensitive) {
+                    tokenizer.forEachStem(text, care(), match);
+                    tokenizer.forEachStem(text, Words.Care.NONE, score::count);
+                } else {
+                    tokenizer.forEachStem(text, Words.Care.NONE, match.andThen(score::count));
+                }
+                score.addTo(scores, text, weight);
             });
             if (refused[0] || !phrasesLeft.isEmpty() || !found[0] || scores.isEmpty()) {
                 return Optional.empty();

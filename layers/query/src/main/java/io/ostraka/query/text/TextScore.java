@@ -1,7 +1,6 @@
 package io.ostraka.query.text;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,21 +17,30 @@ final class TextScore {
         private double next = 1;
     }
 
-    private TextScore() {}
+    private final Set<String> stems;
+    private final Map<String, Count> counts = new HashMap<>();
+    private int words;
 
-    /** Adds the scores of some stems in one text to what they have. */
-    static void add(String text, List<Words.Word> words, int weight, Set<String> stems, Map<String, Double> scores) {
-        Map<String, Count> counts = new HashMap<>();
-        for (Words.Word word : words) {
-            if (stems.contains(word.stem())) {
-                Count count = counts.computeIfAbsent(word.stem(), _ -> new Count());
-                count.count++;
-                count.weight += count.next;
-                count.next /= 2;
-            }
+    /** Scores the given stems in one text. */
+    TextScore(Set<String> stems) {
+        this.stems = stems;
+    }
+
+    /** Counts the text's next word. */
+    void count(String stem) {
+        words++;
+        if (stems.contains(stem)) {
+            Count count = counts.computeIfAbsent(stem, _ -> new Count());
+            count.count++;
+            count.weight += count.next;
+            count.next /= 2;
         }
+    }
+
+    /** Adds the scores of the counted text to those of its document. */
+    void addTo(Map<String, Double> scores, String text, int weight) {
         counts.forEach((stem, count) -> {
-            double share = 0.5 * count.count / words.size() + 0.5;
+            double share = 0.5 * count.count / words + 0.5;
             double score = weight * count.weight * share * (text.equalsIgnoreCase(stem) ? WHOLE_TEXT : 1);
             scores.merge(stem, score, Double::sum);
         });

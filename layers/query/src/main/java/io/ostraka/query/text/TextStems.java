@@ -3,6 +3,7 @@ package io.ostraka.query.text;
 import static io.ostraka.core.error.ErrorCode.TEXT_LANGUAGE_UNSUPPORTED;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ExpansionMeter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -16,6 +17,8 @@ public final class TextStems {
     /** Separates stem and score in the keys of a unique text index. No word contains it. */
     public static final char SCORE_SEPARATOR = ' ';
 
+    private static final long STEM_HEAP_BYTES = 160;
+
     private TextStems() {}
 
     /** The stem as keys have it. */
@@ -27,13 +30,15 @@ public final class TextStems {
     public static Set<String> of(RawDocument document, TextRules rules) {
         Set<String> stems = new LinkedHashSet<>();
         Map<Language, Words> byLanguage = new HashMap<>();
+        ExpansionMeter memory = new ExpansionMeter();
         rules.read(document, (text, _, name) -> {
             Language language = Language.of(name)
                     .orElseThrow(() -> TEXT_LANGUAGE_UNSUPPORTED.because("language override unsupported: %s", name));
-            byLanguage
-                    .computeIfAbsent(language, Words::new)
-                    .of(text, Words.Care.NONE)
-                    .forEach(word -> stems.add(key(word.stem())));
+            byLanguage.computeIfAbsent(language, Words::new).forEachStem(text, Words.Care.NONE, stem -> {
+                if (stems.add(key(stem))) {
+                    memory.add(STEM_HEAP_BYTES);
+                }
+            });
         });
         return stems;
     }
@@ -44,15 +49,14 @@ public final class TextStems {
      */
     public static Set<String> scored(RawDocument document, TextRules rules) {
         Set<String> stems = of(document, rules);
+        // The scores and the keys each take as much again.
+        new ExpansionMeter().add(3 * STEM_HEAP_BYTES * stems.size());
         Map<String, Double> scores = new HashMap<>();
-        rules.read(
-                document,
-                (text, weight, name) -> TextScore.add(
-                        text,
-                        new Words(Language.of(name).orElseThrow()).of(text, Words.Care.NONE),
-                        weight,
-                        stems,
-                        scores));
+        rules.read(document, (text, weight, name) -> {
+            TextScore score = new TextScore(stems);
+            new Words(Language.of(name).orElseThrow()).forEachStem(text, Words.Care.NONE, score::count);
+            score.addTo(scores, text, weight);
+        });
         Set<String> keys = new LinkedHashSet<>();
         stems.forEach(stem -> keys.add(stem + SCORE_SEPARATOR + Double.toHexString(scores.getOrDefault(stem, 0.0))));
         return keys;

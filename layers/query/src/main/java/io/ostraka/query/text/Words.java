@@ -1,14 +1,14 @@
 package io.ostraka.query.text;
 
+import io.ostraka.core.memory.QueryMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.WordlistLoader;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
@@ -24,29 +24,27 @@ final class Words {
         static final Care NONE = new Care(false, false);
     }
 
-    /** A word as it stands in the text, and what it is reduced to. */
-    record Word(String written, String stem) {}
+    private static final int WORDS_BETWEEN_CHECKS = 8192;
 
     private final CharArraySet stopWords;
     private final Optional<SnowballStemmer> stemmer;
+    private long count;
 
     Words(Language language) {
         stopWords = language.stopWords();
         stemmer = language.stemmer();
     }
 
-    /** The words of a text, in their order. */
-    List<Word> of(String text, Care care) {
-        return of(text, care, stopWords);
+    /** Passes on the stem of each word in order. A list of them could be 60 times as large as the text. */
+    void forEachStem(String text, Care care, Consumer<String> action) {
+        scan(text, care, stopWords, action);
     }
 
-    /** The words of a text, including its stop words. */
-    List<Word> all(String text, Care care) {
-        return of(text, care, CharArraySet.EMPTY_SET);
+    void forEachStemWithStopWords(String text, Care care, Consumer<String> action) {
+        scan(text, care, CharArraySet.EMPTY_SET, action);
     }
 
-    private List<Word> of(String text, Care care, CharArraySet skipped) {
-        List<Word> words = new ArrayList<>();
+    private void scan(String text, Care care, CharArraySet skipped, Consumer<String> action) {
         int start = -1;
         for (int i = 0; i <= text.length(); ) {
             int point = i < text.length() ? text.codePointAt(i) : ' ';
@@ -54,12 +52,11 @@ final class Words {
             if (within && start < 0) {
                 start = i;
             } else if (!within && start >= 0) {
-                add(text.substring(start, i), care, skipped, words);
+                emit(text.substring(start, i), care, skipped, action);
                 start = -1;
             }
             i += Character.charCount(point);
         }
-        return words;
     }
 
     /** An apostrophe is in a word where letters are on both sides of it. */
@@ -73,11 +70,14 @@ final class Words {
                 || Character.getType(point) == Character.COMBINING_SPACING_MARK;
     }
 
-    private void add(String written, Care care, CharArraySet skipped, List<Word> words) {
+    private void emit(String written, Care care, CharArraySet skipped, Consumer<String> action) {
+        if (++count % WORDS_BETWEEN_CHECKS == 0) {
+            QueryMemory.current().checkInterrupted();
+        }
         String lower = written.toLowerCase(Locale.ROOT).replace('\u2019', '\'');
         if (!skipped.contains(lower)) {
             String kept = stemmed(care.ofCase ? written : lower);
-            words.add(new Word(care.ofCase ? written : lower, care.ofMarks ? kept : withoutMarks(kept)));
+            action.accept(care.ofMarks ? kept : withoutMarks(kept));
         }
     }
 

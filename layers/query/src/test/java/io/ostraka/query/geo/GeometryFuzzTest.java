@@ -2,6 +2,7 @@ package io.ostraka.query.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.query.geo.GeometryParser.NoGeometry;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,8 +107,10 @@ class GeometryFuzzTest {
             assertThat(refused.getMessage()).isNotBlank();
             return;
         }
-        assertThat(SphereCells.keys(one)).isNotEmpty();
-        assertThat(SphereCells.of(one)).isNotEmpty();
+        List<Long> keys = new ArrayList<>();
+        SphereCells.forEachKey(one, keys::add);
+        assertThat(keys).isNotEmpty();
+        assertThat(SphereCells.of(one, new ExpansionMeter())).isNotEmpty();
         assertThat(one.intersects(other)).isEqualTo(other.intersects(one));
         double distance = new Near(new Geometry.Flat(12, 34), Near.Unit.RADIANS, 0, 10)
                 .distance(one)
