@@ -31,10 +31,12 @@ import io.ostraka.query.output.OutCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -209,19 +211,30 @@ public final class CollectionWriter {
         Cleanup.run(parts, parts.terms().current(), cleanup -> drop(temporary, cleanup));
     }
 
-    /** Atomically drops all collections of a database, including those being created, and returns their number. */
-    public int dropDatabase(String database, Operation operation) {
-        return dropDatabase(database, false, operation);
+    /**
+     * Atomically drops all collections of a database, including those being created, and returns their number. With
+     * {@code withEvent}, the same write has the {@code dropDatabase} event, if anything is dropped.
+     */
+    public int dropDatabase(String database, boolean withEvent, Operation operation) {
+        return dropCollections(database, withEvent, () -> true, operation).orElseThrow();
     }
 
-    /** Drops a database. With {@code withEvent}, the same write has the {@code dropDatabase} event, if anything is dropped. */
-    public int dropDatabase(String database, boolean withEvent, Operation operation) {
+    /** Drops a database if a condition holds once its collections are locked. Returns whether it held. */
+    public boolean dropDatabaseIf(String database, BooleanSupplier condition, Operation operation) {
+        return dropCollections(database, false, condition, operation).isPresent();
+    }
+
+    private OptionalInt dropCollections(
+            String database, boolean withEvent, BooleanSupplier condition, Operation operation) {
         // Order matters: a creator holds its lock until the collection is in the catalog.
         Set<Namespace> names = locked(database);
         parts.views().catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
         LockSet locks = parts.terms().current().locks().begin().collections(List.of(), names, operation);
         List<CollectionEntry> dropped = new ArrayList<>();
-        propose(locks, operation, changes -> {
+        boolean held = propose(locks, operation, changes -> {
+            if (!condition.getAsBoolean()) {
+                return false;
+            }
             names.forEach(name -> parts.views().catalog().find(name).ifPresent(dropped::add));
             dropped.forEach(entry -> addDrop(entry, changes));
             if (withEvent && !dropped.isEmpty()) {
@@ -232,7 +245,7 @@ public final class CollectionWriter {
             }
             return true;
         });
-        return dropped.size();
+        return held ? OptionalInt.of(dropped.size()) : OptionalInt.empty();
     }
 
     /** Waits until the collection creations now running in a database have committed or aborted. */

@@ -165,8 +165,11 @@ final class CollectionCommands {
         if (ConfigPassage.concerns(database)) {
             throw ILLEGAL_OPERATION.because("Cannot drop the '%s' database of a sharded cluster", database);
         }
-        services.config().order(new ClusterDropDatabaseRequest(database).toBson(), operation);
-        services.cache().forgetDatabase(database);
+        try {
+            services.config().order(new ClusterDropDatabaseRequest(database).toBson(), operation);
+        } finally {
+            services.cache().forgetDatabase(database); // An interrupted drop continues.
+        }
         return RawDocument.of(new BsonDocument("dropped", new BsonString(database)));
     }
 

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -142,6 +143,11 @@ public final class ClusterCatalog {
      * @throws io.ostraka.core.error.CommandException 70 without shards; 13297 if another spelling exists; 72 if it has another primary than asked for
      */
     public DatabaseRow createDatabase(String name, Optional<ShardId> primary) {
+        return createDatabaseIf(name, primary, () -> true).orElseThrow();
+    }
+
+    /** Returns the database. If it is missing, creates it only if {@code allowed}, which is checked afterwards. */
+    public Optional<DatabaseRow> createDatabaseIf(String name, Optional<ShardId> primary, BooleanSupplier allowed) {
         Namespace.checkDatabase(name);
         return locks.with(name.toLowerCase(Locale.ROOT), () -> {
             Optional<DatabaseRow> existing = database(name);
@@ -151,7 +157,10 @@ public final class ClusterCatalog {
                             "Database '%s' exists with primary shard '%s'; use movePrimary to change it",
                             name, existing.get().primary());
                 }
-                return existing.get();
+                return existing;
+            }
+            if (!allowed.getAsBoolean()) {
+                return Optional.empty();
             }
             refuseOtherSpelling(name);
             ShardId shard = primary.map(id -> shard(id).id()).orElseGet(this::leastUsed);
@@ -161,7 +170,7 @@ public final class ClusterCatalog {
                     history.of(name, List.of(shard)),
                     changelog.change(
                             "createDatabase", name, new BsonDocument("primary", new BsonString(shard.name())))));
-            return row;
+            return Optional.of(row);
         });
     }
 

@@ -174,7 +174,7 @@ final class RoutingCommands {
     }
 
     private BsonDocument create(CreateDatabaseRequest request, Operation operation) {
-        DatabaseRow row = services.catalog().createDatabase(request.database(), request.primaryShard());
+        DatabaseRow row = services.createDatabase(request.database(), request.primaryShard(), operation);
         return new BsonDocument("database", brief(row));
     }
 

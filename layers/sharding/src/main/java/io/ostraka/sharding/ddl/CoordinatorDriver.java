@@ -315,6 +315,27 @@ public final class CoordinatorDriver implements AutoCloseable {
                 .map(Running::result);
     }
 
+    /** Whether an operation has started and not finished, under this primary or an earlier one. */
+    public boolean isUnfinished(BsonDocument id) {
+        return store.get(COORDINATORS, id).isPresent();
+    }
+
+    /** Waits for an operation if it is unfinished. Throws its error, or MaxTimeMSExpired at the deadline. */
+    public void awaitFinished(BsonDocument id, Deadline deadline) {
+        if (!isUnfinished(id)) {
+            return;
+        }
+        Running found = running.get(id);
+        if (found != null) {
+            var _ = await(found.result(), deadline);
+        } else if (isUnfinished(id)) {
+            throw closed.isDone()
+                    ? StepRunner.steppedDown()
+                    : ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                            "DDL operation %s is unfinished. See the log of the config server primary.", id.toJson());
+        }
+    }
+
     /** Waits for an operation's result. The operation continues after the deadline. */
     public BsonDocument await(CompletableFuture<BsonDocument> result, Deadline deadline) {
         try {

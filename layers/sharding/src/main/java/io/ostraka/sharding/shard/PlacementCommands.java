@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -357,13 +358,17 @@ public final class PlacementCommands {
 
     private BsonDocument dropDatabase(DropDatabaseRequest request, Operation operation) {
         String database = request.database();
+        // A former config server primary's request can arrive, or get its locks, after the database was recreated.
+        BooleanSupplier stillDropped = () -> !guard.databaseExists(database, operation);
+        if (!stillDropped.getAsBoolean()) {
+            return new BsonDocument();
+        }
         for (CollectionEntry entry : views.catalog().ofDatabase(database)) {
             refresher.forget(entry.namespace());
         }
         guard.forget(database);
         Departures.record(atomicWrite, database, operation);
-        int ignored = writer(request.unseen()).dropDatabase(database, operation);
-        if (!request.unseen()) {
+        if (writer(request.unseen()).dropDatabaseIf(database, stillDropped, operation) && !request.unseen()) {
             collectionWriter.databaseDropped(database, operation);
         }
         return new BsonDocument();

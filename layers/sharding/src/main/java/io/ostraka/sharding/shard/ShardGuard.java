@@ -403,6 +403,13 @@ public final class ShardGuard implements PlacementGuard {
         }
     }
 
+    /** Whether the config servers list a database now. */
+    boolean databaseExists(String database, Operation operation) {
+        return parts().config()
+                .ask(new GetDatabaseRequest(database, false).toBson(), operation)
+                .containsKey("database");
+    }
+
     private KnownDatabase refreshDatabase(Operation operation, String database, BsonDocument received) {
         long before = forgotten();
         long term;

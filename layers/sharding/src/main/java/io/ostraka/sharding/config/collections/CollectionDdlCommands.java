@@ -22,6 +22,7 @@ import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
 import java.util.ArrayList;
@@ -126,6 +127,9 @@ public final class CollectionDdlCommands {
         new ReshardingOperations(services).endBefore(namespace, operation);
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         if (row.isEmpty()) {
+            // An interrupted drop may have removed the catalog entry, but not yet the shards' data.
+            services.driver()
+                    .awaitFinished(Coordinator.id(DropCollection.TYPE, namespace.toString()), operation.deadline());
             return false;
         }
         checkNotReplaced(row.get(), expected);
@@ -154,6 +158,7 @@ public final class CollectionDdlCommands {
         }
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
+            services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), operation.deadline());
             return new BsonDocument();
         }
         services.log("dropDatabase.start", database, command);

@@ -259,7 +259,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         if (done.isPresent()) {
             return done.get();
         }
-        DatabaseRow database = services.catalog().createDatabase(request.namespace.database(), Optional.empty());
+        DatabaseRow database = services.createDatabase(request.namespace.database(), Optional.empty(), operation);
         request.timeseries.ifPresent(series -> services.shards()
                 .call(
                         database.primary(),

@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.services;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -10,11 +11,15 @@ import io.ostraka.sharding.catalog.Changelog;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
+import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 
@@ -47,6 +52,19 @@ public record ConfigServices(
     /** Waits for a change of a collection's indexes or options, during which its chunks stay where they are. */
     public void awaitShape(Namespace namespace, Operation operation) {
         driver.awaitShape(namespace, operation.deadline().atMost(SHAPE_MILLIS));
+    }
+
+    /** Returns a database, creating it if needed. Waits for an unfinished drop, which would remove the new data too. */
+    public DatabaseRow createDatabase(String name, Optional<ShardId> primary, Operation operation) {
+        BsonDocument drop = Coordinator.id(DropDatabase.TYPE, name);
+        while (true) {
+            Optional<DatabaseRow> database = catalog.createDatabaseIf(name, primary, () -> !driver.isUnfinished(drop));
+            if (database.isPresent()) {
+                return database.get();
+            }
+            driver.awaitFinished(drop, operation.deadline());
+            operation.checkAlive();
+        }
     }
 
     /** Runs a change of the shards or their zones while no other one runs. Not reentrant. */

@@ -22,6 +22,8 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.shards.ShardBinding.Authority;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -264,6 +266,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                                         + " one of them first.",
                                 joining.set, database, row.primary(), row.name());
                     });
+            if (services.driver().isUnfinished(Coordinator.id(DropDatabase.TYPE, database))) {
+                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Cannot add replica set '%s': it has database '%s', which the cluster is dropping. Retry when the drop finishes.",
+                        joining.set, database);
+            }
             DatabaseRow row = new DatabaseRow(
                     database,
                     joining.id,

@@ -97,7 +97,7 @@ public final class ShardCommands {
                 if (services.catalog().database(request.database).isEmpty()) {
                     primary.ifPresent(shard -> services.catalog().taker(shard));
                 }
-                DatabaseRow ignored = services.catalog().createDatabase(request.database, primary);
+                DatabaseRow ignored = services.createDatabase(request.database, primary, operation);
             }
         }
         return new BsonDocument();
