@@ -3,6 +3,7 @@ package io.ostraka.router;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -43,7 +44,7 @@ final class RouterPing implements AutoCloseable {
         this.process = process;
         this.clock = clock;
         this.created = clock.wallMillis();
-        this.thread = Thread.ofVirtual().name("router ping").start(this::run);
+        this.thread = Thread.ofVirtual().name("router ping").start(new RestartingLoop(clock, this::run));
     }
 
     /** Done when the config servers have heard of this router. */

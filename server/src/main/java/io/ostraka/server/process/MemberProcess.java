@@ -122,6 +122,7 @@ public final class MemberProcess implements AutoCloseable {
     private final ClusterRole cluster;
     private final boolean strictStandalone;
     private volatile Throwable failure;
+    private boolean stopping;
     private boolean closed;
 
     private MemberProcess(ProcessSettings process, Settings settings) {
@@ -177,7 +178,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     private void failStop(Throwable cause, ProcessHooks hooks) {
-        if (failure == null) {
+        if (!stopping) {
             failure = cause;
             LOG.atError()
                     .addKeyValue("id", 23089)
@@ -185,6 +186,7 @@ public final class MemberProcess implements AutoCloseable {
                     .log("Member {} is stopping after a fatal error: {}", address(), cause.toString());
             hooks.failed(cause);
             Thread unused = Thread.ofPlatform().daemon().name("fail-stop").start(this::close);
+            stopping = true; // Set last, so that the next check repeats steps that ran out of heap.
         }
     }
 

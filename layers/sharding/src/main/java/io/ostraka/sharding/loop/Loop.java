@@ -1,6 +1,7 @@
 package io.ostraka.sharding.loop;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -10,10 +11,12 @@ import org.slf4j.LoggerFactory;
 public final class Loop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
 
+    private final Clock clock;
     private final Pause pause;
     private Thread thread;
 
     public Loop(Clock clock) {
+        this.clock = clock;
         pause = new Pause(clock);
     }
 
@@ -24,7 +27,7 @@ public final class Loop implements AutoCloseable {
      * @param round one that fails with a {@link CommandException} is followed by the next one as any other
      */
     public synchronized void start(String name, Duration pauses, Runnable round) {
-        thread = Thread.ofVirtual().name(name).start(() -> {
+        thread = Thread.ofVirtual().name(name).start(new RestartingLoop(clock, () -> {
             while (pause.await(pauses)) {
                 try {
                     round.run();
@@ -32,7 +35,7 @@ public final class Loop implements AutoCloseable {
                     LOG.debug("{} goes on later: {}", name, notNow.getMessage());
                 }
             }
-        });
+        }));
     }
 
     /** Ends the pause, or the next one. */

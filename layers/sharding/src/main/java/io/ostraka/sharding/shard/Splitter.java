@@ -2,6 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
@@ -150,7 +151,7 @@ public final class Splitter implements AutoCloseable {
     }
 
     public void start() {
-        thread = Thread.ofVirtual().name("splitter").start(this::loop);
+        thread = Thread.ofVirtual().name("splitter").start(new RestartingLoop(clock, this::loop));
     }
 
     /** A document of so many bytes was written under a key. Called by writers; cheap, never fails, never waits long. */

@@ -3,6 +3,7 @@ package io.ostraka.wire.server;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -150,23 +151,20 @@ public final class WireServer implements AutoCloseable {
         new ReaderThreads(Math.min(1, parts.limits().platformConnections()))
                 .start(
                         name,
-                        watched(name, () -> {
-                            while (!isClosing()) {
-                                try {
-                                    loop.run();
-                                    return;
-                                } catch (RuntimeException | Error e) {
-                                    LogEvent.log(
-                                            LOG.atError(),
-                                            20_000_080,
-                                            "Thread {name} failed and will restart",
-                                            name,
-                                            e);
-                                    pause();
-                                }
-                            }
-                        }),
+                        watched(name, new RestartingLoop(parts.clock(), () -> repeatAfterFailure(name, loop))),
                         threads);
+    }
+
+    private void repeatAfterFailure(String name, Runnable loop) {
+        while (!isClosing()) {
+            try {
+                loop.run();
+                return;
+            } catch (RuntimeException | Error e) {
+                LogEvent.log(LOG.atError(), 20_000_080, "Thread {name} failed and will restart", name, e);
+                pause();
+            }
+        }
     }
 
     private Runnable watched(String name, Runnable work) {

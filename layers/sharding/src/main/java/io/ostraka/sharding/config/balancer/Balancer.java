@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.balancer;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
@@ -89,7 +90,7 @@ public final class Balancer implements AutoCloseable {
     }
 
     public void start() {
-        thread = Thread.ofVirtual().name("balancer").start(this::loop);
+        thread = Thread.ofVirtual().name("balancer").start(new RestartingLoop(services.clock(), this::loop));
     }
 
     boolean isInRound() {
