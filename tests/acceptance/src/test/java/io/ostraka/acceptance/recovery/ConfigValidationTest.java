@@ -65,6 +65,24 @@ class ConfigValidationTest {
     }
 
     @Test
+    @Tag("long")
+    void settingsThatCannotTakeEffectWarn(@TempDir Path root) {
+        try (LocalMembers members = new LocalMembers()) {
+            Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+            String modes =
+                    "{getLastErrorModes: {valid: {site: 1}, few: {site: 2}, typo: {stie: 1}, majority: {site: 1}}}";
+            assertThat(force(node, "{tags: {site: 'a'}}", modes).getList("warnings", String.class))
+                    .hasSize(3)
+                    .noneMatch(warning -> warning.contains("valid"));
+            assertThat(force(node, "{}", "{}, configsvr: true, writeConcernMajorityJournalDefault: false")
+                            .getList("warnings", String.class))
+                    .hasSize(2);
+            assertThat(force(node, "{}", "{}, configsvr: false, writeConcernMajorityJournalDefault: 1"))
+                    .doesNotContainKey("warnings");
+        }
+    }
+
+    @Test
     void aSeedWithoutAPortHasTheDefaultOne() {
         assertThat(ReplicaSetClient.hostsOf("rs/a,b:1,[::1],[::1]:2"))
                 .containsExactly("a:27017", "b:1", "[::1]:27017", "[::1]:2");

@@ -6,9 +6,11 @@ import io.ostraka.node.set.SetConfig;
 import io.ostraka.wire.transport.HostAddresses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
@@ -21,11 +23,18 @@ final class ConfigValidator {
     private final List<String> warnings;
 
     /** Parses a configuration, or throws as {@link SetConfig#given} does. */
-    ConfigValidator(BsonDocument document) {
+    ConfigValidator(BsonDocument document, boolean configServer) {
         config = SetConfig.given(document);
         warnings = new ArrayList<>(config.warnings());
         checkDocuments(document, "settings");
         checkBooleans(document, "configsvr", "writeConcernMajorityJournalDefault");
+        if (differs(document, "configsvr", configServer)) {
+            warnings.add("'configsvr' has no effect: this member was started " + (configServer ? "with" : "without")
+                    + " --configsvr");
+        }
+        if (differs(document, "writeConcernMajorityJournalDefault", true)) {
+            warnings.add("'writeConcernMajorityJournalDefault' has no effect: every write is journaled on a majority");
+        }
         for (BsonValue member : document.getArray("members")) {
             checkDocuments(member.asDocument(), "tags", "horizons");
             checkBooleans(member.asDocument(), "arbiterOnly", "hidden");
@@ -39,10 +48,8 @@ final class ConfigValidator {
                 BsonNumber.class::isInstance,
                 "catchUpTimeoutMillis",
                 "catchUpTakeoverDelayMillis");
-        if (settings.get("getLastErrorModes") instanceof BsonDocument modes
-                && !modes.values().stream().allMatch(ConfigValidator::isTagMode)) {
-            warnings.add(
-                    "settings.getLastErrorModes must give each mode positive tag counts, as in {twoSites: {site: 2}}");
+        if (settings.get("getLastErrorModes") instanceof BsonDocument modes) {
+            modes.forEach(this::checkMode);
         }
         config.members().forEach(this::checkHorizons);
     }
@@ -81,6 +88,36 @@ final class ConfigValidator {
                                 + " needs a DNS name of its own: clients select it by TLS server name, not by IP address or port");
             }
         }
+    }
+
+    private void checkMode(String name, BsonValue mode) {
+        String field = "settings.getLastErrorModes." + name;
+        if (name.equals("majority")) {
+            warnings.add(field + " has no effect: that write concern is built in");
+        } else if (!isTagMode(mode)) {
+            warnings.add(field + " must have positive tag counts, as in {site: 2}");
+        } else {
+            mode.asDocument().forEach((tag, count) -> {
+                long needed = count.asNumber().longValue();
+                long found = config.members().stream()
+                        .map(member -> member.tags().get(tag))
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count();
+                if (found < needed) {
+                    warnings.add(field + " cannot be satisfied: the number of distinct values of tag '" + tag + "' is "
+                            + found + ", but it needs " + needed);
+                }
+            });
+        }
+    }
+
+    private static boolean differs(BsonDocument parent, String field, boolean actual) {
+        return switch (parent.get(field)) {
+            case BsonBoolean flag -> flag.getValue() != actual;
+            case BsonNumber number -> (number.doubleValue() != 0) != actual;
+            case null, default -> false;
+        };
     }
 
     private static boolean isTagMode(BsonValue mode) {

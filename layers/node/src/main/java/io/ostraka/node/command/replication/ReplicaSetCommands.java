@@ -168,7 +168,7 @@ public final class ReplicaSetCommands {
     private Optional<ConfigValidator> initiate(Fields fields) {
         fields.ignoreUnknown();
         return fields.own() instanceof BsonDocument given && !given.isEmpty()
-                ? Optional.of(new ConfigValidator(given))
+                ? Optional.of(new ConfigValidator(given, set.isOfConfigServers()))
                 : Optional.empty();
     }
 
@@ -226,7 +226,9 @@ public final class ReplicaSetCommands {
     }
 
     private Reconfig reconfig(Fields fields) {
-        return new Reconfig(new ConfigValidator(fields.requiredOwnDocument().toBson()), fields.bool("force", false));
+        return new Reconfig(
+                new ConfigValidator(fields.requiredOwnDocument().toBson(), set.isOfConfigServers()),
+                fields.bool("force", false));
     }
 
     private BsonDocument reconfig(Reconfig request, Operation operation) {
