@@ -24,6 +24,9 @@ public final class StoreFiles {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
     static final long MIN_FREE_BYTES = 16 << 20;
 
+    /** Makes the primary reject writes before secondaries with equal disks pause, which would also block drops. */
+    private static final long MIN_HEADROOM_BYTES = 128 << 20;
+
     /** Left free for the journal and the manifest while a range is compacted. */
     private static final long MARGIN_BYTES = 4 << 20;
 
@@ -227,6 +230,11 @@ public final class StoreFiles {
                     directory());
         }
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
+    }
+
+    /** Returns the disk space below which a primary must reject writes that add data. */
+    public long workingBytes() {
+        return flushBytes() + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
     }
 
     /** Returns the disk space that concurrent compactions can take before they delete their inputs. */

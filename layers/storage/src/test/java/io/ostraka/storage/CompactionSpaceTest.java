@@ -12,6 +12,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CompactionSpaceTest {
     @Test
+    void theReserveOfAStoreWithoutTablesExceedsThePauseThreshold(@TempDir Path directory) {
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory, resources)) {
+            StoreFiles files = engine.files();
+            assertThat(files.workingBytes()).isGreaterThan(files.flushBytes() + 4 * StoreFiles.MIN_FREE_BYTES);
+        }
+    }
+
+    @Test
     void onlyACompactionThatFitsRuns(@TempDir Path directory) {
         long free = 12 << 20;
         RecordStore records = new RecordStore(1);

@@ -126,7 +126,7 @@ public final class Member implements AutoCloseable {
         DiskReserve reserve = owner.map(member -> member.parts.proposer().reserve())
                 .orElseGet(() -> new DiskReserve(
                         folder::freeBytes,
-                        () -> engine.files().flushBytes() + engine.files().compactionBytes(),
+                        engine.files()::workingBytes,
                         settings.resources().limits().diskReserveBytes(),
                         settings.clock()));
         spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, reserve::admitLocal);
