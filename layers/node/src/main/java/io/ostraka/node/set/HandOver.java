@@ -37,7 +37,7 @@ public final class HandOver {
     }
 
     /**
-     * Hands over to the member that is caught up most.
+     * Hands over to a member that has caught up, preferring disk space and then priority.
      *
      * @param catchUpMillis how long to wait for one that has everything
      * @param awayMillis how long this member does not ask for votes afterwards

@@ -59,7 +59,9 @@ record MemberProbe(String host, BsonDocument status) {
                                 .orElse("")))
                 .append(
                         "frozen",
-                        BsonBoolean.valueOf(set.raft().map(RaftGroup::isFrozen).orElse(false)))
+                        BsonBoolean.valueOf(set.raft()
+                                .map(raft -> !raft.control().canWinElection())
+                                .orElse(false)))
                 .append(
                         "settled",
                         BsonBoolean.valueOf(set.raft().map(RaftGroup::isSettled).orElse(false)))
@@ -117,6 +119,16 @@ record MemberProbe(String host, BsonDocument status) {
     /** Whether the member can count towards a write's majority, given disk space. */
     boolean acknowledgesWrites() {
         return !isLocked() && (state() == MemberState.SECONDARY || state() == MemberState.RECOVERING);
+    }
+
+    /** Whether the member cannot win an election at present. */
+    boolean isFrozen() {
+        return status.getBoolean("frozen").getValue();
+    }
+
+    /** Whether the member is above its disk reserve, so that it would accept writes as primary. */
+    boolean hasDiskSpace() {
+        return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD));
     }
 
     boolean isFree() {

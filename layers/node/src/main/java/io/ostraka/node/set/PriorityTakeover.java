@@ -35,7 +35,10 @@ public final class PriorityTakeover {
 
     /** Hands over if a preferred member has caught up. The primary calls this about once a second. */
     public void poll(Operation operation) {
-        Set<UUID> preferred = set.raft().map(this::preferredMembers).orElse(Set.of());
+        Set<UUID> preferred = set.raft()
+                .filter(raft -> !raft.files().isLocked())
+                .map(this::preferredMembers)
+                .orElse(Set.of());
         remainingPolls = Math.max(remainingPolls - 1, preferred.isEmpty() ? FIRST_DELAY_POLLS : 0);
         if (remainingPolls > 0) {
             return;
@@ -52,7 +55,7 @@ public final class PriorityTakeover {
         }
     }
 
-    /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen members. */
+    /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen and full members. */
     private Set<UUID> preferredMembers(RaftGroup raft) {
         List<RaftMember> members = raft.members();
         Map<UUID, Long> silence = raft.control().silence();

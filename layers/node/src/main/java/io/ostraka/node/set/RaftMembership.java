@@ -92,7 +92,7 @@ final class RaftMembership {
 
     /** While Ratis adds a member, it makes no other change, does not hand over, and does not notice the loss of its majority. */
     private boolean mustPause(RaftGroup raft) {
-        return waiting.get() > 0 || !raft.control().reachesMajority();
+        return waiting.get() > 0 || raft.files().isLocked() || !raft.control().reachesMajority();
     }
 
     static void awaitTurn(ReentrantLock lock, Operation operation) {
@@ -115,17 +115,32 @@ final class RaftMembership {
             if (next.equals(before)) {
                 break;
             }
-            CompletableFuture<Void> change = raft.get().setMembers(next);
             boolean adds = next.size() > before.size();
-            if (adds && !awaitInitialSync(raft.get(), change, next.getLast(), operation)) {
+            if (!change(raft.get(), next, adds, operation)) {
                 return false;
             }
-            awaitChange(change, operation);
             if (adds) {
                 awaitSettled(known, next.getLast(), operation);
             }
         }
         return true;
+    }
+
+    /** Returns false if it has paused. A change writes to the Raft log, so it and {@code fsyncLock} wait for each other. */
+    private boolean change(RaftGroup raft, List<RaftMember> next, boolean adds, Operation operation) {
+        if (!raft.files().beginWrite()) {
+            return false;
+        }
+        try {
+            CompletableFuture<Void> change = raft.setMembers(next);
+            if (adds && !awaitInitialSync(raft, change, next.getLast(), operation)) {
+                return false;
+            }
+            awaitChange(change, operation);
+            return true;
+        } finally {
+            raft.files().endWrite();
+        }
     }
 
     /** Returns false if it has paused the sync. The new member keeps the files that it has received. */
@@ -233,20 +248,21 @@ final class RaftMembership {
         return next;
     }
 
-    /** Caps the priority of a frozen member. Ratis would keep rejecting writes to hand over to it. */
+    /** Caps the priority of a member that could not win an election or accept writes. Ratis would keep handing over to it. */
     private RaftMember wanted(RaftGroup raft, KnownSet known, UUID id, SetConfig.Member found, Operation operation) {
         RaftMember member = raftMember(id, found);
         int own = known.member(set.parts().self())
                 .map(self -> Math.max(1, raftMember(id, self).priority()))
                 .orElse(1);
         boolean answers = raft.control().silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
-        if (member.priority() <= own || !answers) {
+        if (member.priority() <= own) {
             return member;
         }
-        boolean frozen = set.about(found, operation)
-                .map(about -> about.getBoolean("frozen").getValue())
-                .orElse(false);
-        return frozen ? member.withPriority(own) : member;
+        boolean ready = answers
+                && set.probe(found, operation)
+                        .filter(probe -> !probe.isFrozen() && probe.hasDiskSpace())
+                        .isPresent();
+        return ready ? member : member.withPriority(own);
     }
 
     /** Transfers leadership, or throws CompletionException. Ratis needs the successor to have the highest priority, so the others are lowered until the next primary restores them. */

@@ -22,7 +22,7 @@ final class SuccessorSearch {
     /** How long a round waits for all replies before it chooses among those that have arrived. */
     private static final Duration ROUND = Duration.ofMillis(250);
 
-    private record Candidate(SetConfig.Member member, long time) {}
+    private record Candidate(SetConfig.Member member, long time, boolean hasDiskSpace) {}
 
     private final ReplicaSet set;
 
@@ -62,8 +62,9 @@ final class SuccessorSearch {
             }
             Optional<Candidate> best = candidates.stream()
                     .filter(candidate -> Long.compareUnsigned(candidate.time(), wanted) >= 0)
-                    .max(Comparator.comparing(Candidate::time, Long::compareUnsigned)
-                            .thenComparingDouble(candidate -> candidate.member().priority()));
+                    .max(Comparator.comparing(Candidate::hasDiskSpace)
+                            .thenComparingDouble(candidate -> candidate.member().priority())
+                            .thenComparing(Candidate::time, Long::compareUnsigned));
             if (best.isPresent() || (deadline.hasPassed() && unprobed.isEmpty())) {
                 return best.map(candidate -> known.ids().get(candidate.member().id()));
             }
@@ -80,9 +81,8 @@ final class SuccessorSearch {
         Operation operation = Operation.ofProcess(
                 "replSetStepDown", "admin", Deadline.never(set.parts().clock()));
         return set.probe(member, operation)
-                .map(MemberProbe::status)
-                .filter(status -> status.getBoolean("settled").getValue())
-                .filter(status -> !status.getBoolean("frozen").getValue())
-                .map(status -> new Candidate(member, status.getTimestamp("ts").getValue()));
+                .filter(found -> found.status().getBoolean("settled").getValue() && !found.isFrozen())
+                .map(found ->
+                        new Candidate(member, found.status().getTimestamp("ts").getValue(), found.hasDiskSpace()));
     }
 }

@@ -92,6 +92,9 @@ final class LeaderMonitor implements AutoCloseable {
         }
         long silence = TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - contact.nanos());
         long fixed = context.times().electionMin();
+        if (silence < fixed) {
+            ((MemberRpc) server.getServerRpc()).probeVoters();
+        }
         if (silence > fixed / 2
                 && silence < context.election().millis() - fixed
                 && context.files().beginWrite()) {

@@ -31,6 +31,7 @@ final class MemberRpc implements RaftServerRpc {
     private final RaftServer server;
     private final RaftContext context;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
+    private final VoterReachability voters = new VoterReachability();
 
     MemberRpc(RaftServer server, RaftContext context) {
         this.server = server;
@@ -78,9 +79,38 @@ final class MemberRpc implements RaftServerRpc {
             context.votes().note(request.getCandidateTerm(), server.getId().toString());
         }
         long start = context.clock().nanos();
-        ByteString reply = call(RaftMessages.VOTE, request.getServerRequest(), request);
+        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        byte[] received;
+        try {
+            received = send(RaftMessages.VOTE, voter, request);
+        } catch (IOException e) {
+            voters.record(voter, false);
+            throw e;
+        }
+        voters.record(voter, true);
+        ByteString reply = RaftMessages.checked(received);
         extendFirstElection(2 * TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - start));
         return RequestVoteReplyProto.parseFrom(reply);
+    }
+
+    /** Whether this member requests votes, and can connect to a majority as far as it knows. */
+    boolean canWinElection(RaftServer.Division division) {
+        return !context.frozen().getAsBoolean() && !voters.isIsolated(division);
+    }
+
+    void probeVoters() throws IOException {
+        for (RaftGroupId group : server.getGroupIds()) {
+            voters.probe(server.getDivision(group), this::connects);
+        }
+    }
+
+    private boolean connects(RaftPeerId member) {
+        try {
+            open(member).close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     void checkElectable() throws IOException {
@@ -112,13 +142,16 @@ final class MemberRpc implements RaftServerRpc {
     }
 
     private ByteString call(byte kind, RaftRpcRequestProto header, AbstractMessage request) throws IOException {
-        RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
-        return RaftMessages.checked(context.transport()
+        return RaftMessages.checked(send(kind, RaftPeerId.valueOf(header.getReplyId()), request));
+    }
+
+    private byte[] send(byte kind, RaftPeerId to, AbstractMessage request) throws IOException {
+        return context.transport()
                 .call(
                         RaftMember.idOf(to),
                         address(to),
                         RaftMessages.encode(kind, request),
-                        context.election().requestMillis(to)));
+                        context.election().requestMillis(to));
     }
 
     RaftTransport.Channel open(RaftPeerId member) throws IOException {

@@ -10,8 +10,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
@@ -52,6 +50,11 @@ public final class RaftControl {
         return 2 * replying > voters.size();
     }
 
+    /** Whether this member is not frozen, and can connect to a majority as far as it knows. */
+    public boolean canWinElection() {
+        return requests.canWinElection(division);
+    }
+
     /** Whether a leader is replicating to this member, but has not yet made it part of the group. */
     public boolean isBeingAdded() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
@@ -67,11 +70,7 @@ public final class RaftControl {
     public void startElection() throws IOException {
         var leader = Objects.requireNonNullElse(division.getInfo().getLeaderId(), division.getId());
         var _ = requests.elect(StartLeaderElectionRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(leader.toByteString())
-                        .setReplyId(division.getId().toByteString())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(division.getMemberId().getGroupId().toByteString())))
+                .setServerRequest(RaftMessages.header(division.getMemberId().getGroupId(), leader, division.getId()))
                 .setLeaderLastEntry(
                         TermIndexProto.newBuilder().setTerm(division.getInfo().getCurrentTerm()))
                 .build());

@@ -52,6 +52,10 @@ public final class RaftFiles {
         locked = on;
     }
 
+    public boolean isLocked() {
+        return locked;
+    }
+
     /** While disk space is low, the member keeps less of its log. */
     public void setDiskLow(boolean low) {
         retention.setDiskLow(low);
@@ -88,12 +92,12 @@ public final class RaftFiles {
     }
 
     /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */
-    synchronized boolean beginWrite() {
+    public synchronized boolean beginWrite() {
         writers += locked ? 0 : 1;
         return !locked;
     }
 
-    synchronized void endWrite() {
+    public synchronized void endWrite() {
         writers--;
     }
 

@@ -467,7 +467,8 @@ public final class RaftGroup implements ReplicaGroup {
         boolean never =
                 members().stream().anyMatch(member -> member.id().equals(settings.self()) && member.priority() == 0);
         if (never) {
-            return; // it holds the group together until another can lead
+            Thread.startVirtualThread(new InterimLeader(division(), election, settings.times()));
+            return;
         }
         Leadership next = new Leadership(incarnation, info().getCurrentTerm());
         try {

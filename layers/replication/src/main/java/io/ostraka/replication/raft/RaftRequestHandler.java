@@ -77,7 +77,7 @@ final class RaftRequestHandler {
                 case RaftMessages.VOTE -> vote(RequestVoteRequestProto.parseFrom(body));
                 case RaftMessages.APPEND -> append(AppendEntriesRequestProto.parseFrom(body), writable);
                 case RaftMessages.SNAPSHOT -> install(InstallSnapshotRequestProto.parseFrom(body));
-                case RaftMessages.ELECT -> elect(StartLeaderElectionRequestProto.parseFrom(body));
+                case RaftMessages.ELECT -> takeOver(StartLeaderElectionRequestProto.parseFrom(body));
                 case RaftMessages.RESUME -> resume(InstallSnapshotRequestProto.parseFrom(body));
                 default -> throw new IOException("Unknown Raft request type " + request[0]);
             };
@@ -133,13 +133,19 @@ final class RaftRequestHandler {
     }
 
     private RequestVoteReplyProto decideVote(RequestVoteRequestProto request) throws IOException {
-        if (!leader.hasTimedOut()) {
-            return server.requestVote(request);
-        }
         var division = division(request.getServerRequest());
-        JointConfiguration.activateNewVoter(division);
-        Optional<RequestVoteReplyProto> granted = OutdatedVoter.vote(division, request);
-        return granted.isPresent() ? granted.get() : server.requestVote(request);
+        if (leader.hasTimedOut()) {
+            JointConfiguration.activateNewVoter(division);
+            Optional<RequestVoteReplyProto> granted = OutdatedVoter.vote(division, request);
+            if (granted.isPresent()) {
+                return granted.get();
+            }
+        }
+        return canWinElection(division) ? server.requestVote(request) : UnelectableVoter.vote(division, request);
+    }
+
+    boolean canWinElection(RaftServer.Division division) {
+        return rpc.canWinElection(division);
     }
 
     private AppendEntriesReplyProto append(AppendEntriesRequestProto request, boolean writable) throws IOException {
@@ -279,6 +285,15 @@ final class RaftRequestHandler {
     private AbstractMessage resume(InstallSnapshotRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         return context.incoming().resume(request.getSnapshotChunk());
+    }
+
+    private StartLeaderElectionReplyProto takeOver(StartLeaderElectionRequestProto request) throws IOException {
+        checkRecipient(request.getServerRequest());
+        rpc.checkElectable();
+        if (!canWinElection(division(request.getServerRequest()))) {
+            throw new IOException("This member cannot connect to a majority");
+        }
+        return elect(request);
     }
 
     StartLeaderElectionReplyProto elect(StartLeaderElectionRequestProto request) throws IOException {
