@@ -47,7 +47,7 @@ const timeAxis = () => axis({ size: 24, space: 90, values: (_, ticks) => ticks.m
 
 function shorten(label) {
   const text = label
-    .replace(/^(?:ObjectId|UUID)\("/, "")
+    .replace(/(?:ObjectId\(|UUID\(|HexData\(\d+, )"([\da-f-]*)"\)|Timestamp\((\d+, \d+)\)/g, "$1$2")
     .replace(/^\d{4}-(\d\d-\d\d)T([\d:]+).*/, "$1 $2")
     .replace(/^-?\d{15,}$/, (hash) => Number(hash).toExponential(1));
   const characters = [...text];

@@ -27,7 +27,7 @@ export const sum = (items, value) => items.reduce((total, item) => total + value
 export const number = (value) =>
   value.toLocaleString(
     "en",
-    value < 0.1 ? { maximumSignificantDigits: 1 } : { maximumFractionDigits: value < 10 ? 1 : 0 },
+    value < 1 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: value < 10 ? 1 : 0 },
   );
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");

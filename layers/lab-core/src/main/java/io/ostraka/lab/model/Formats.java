@@ -5,6 +5,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.bson.BsonBinary;
+import org.bson.BsonBinarySubType;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -88,6 +90,11 @@ public final class Formats {
     }
 
     private static String json(BsonValue value) {
+        if (value instanceof BsonBinary binary
+                && binary.getType() == BsonBinarySubType.UUID_STANDARD.getValue()
+                && binary.getData().length == 16) {
+            return "UUID(\"" + binary.asUuid() + "\")";
+        }
         String wrapped = new BsonDocument("v", value).toJson();
         return wrapped.substring(wrapped.indexOf(':') + 2, wrapped.length() - 1);
     }

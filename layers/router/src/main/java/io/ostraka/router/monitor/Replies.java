@@ -1,11 +1,14 @@
 package io.ostraka.router.monitor;
 
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBinarySubType;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
@@ -30,6 +33,8 @@ final class Replies {
     private static final JsonWriterSettings LABEL = JsonWriterSettings.builder()
             .outputMode(JsonMode.SHELL)
             .int64Converter((value, writer) -> writer.writeRaw(value.toString()))
+            .decimal128Converter((value, writer) -> writer.writeRaw(value.toString()))
+            .binaryConverter((value, writer) -> writer.writeRaw(binary(value)))
             .dateTimeConverter((value, writer) ->
                     writer.writeRaw(Instant.ofEpochMilli(value).toString()))
             .build();
@@ -69,6 +74,14 @@ final class Replies {
                 .map(Replies::unescapePrintable)
                 .map(json -> json.substring("{\"\": ".length(), json.length() - 1))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Uses hexadecimal digits, which sort as the bytes do. */
+    private static String binary(BsonBinary value) {
+        return value.getType() == BsonBinarySubType.UUID_STANDARD.getValue() && value.getData().length == 16
+                ? "UUID(\"" + value.asUuid() + "\")"
+                : "HexData(" + Byte.toUnsignedInt(value.getType()) + ", \""
+                        + HexFormat.of().formatHex(value.getData()) + "\")";
     }
 
     /** The JSON writer escapes emoji and combining marks, which makes scripts such as Thai unreadable. */
