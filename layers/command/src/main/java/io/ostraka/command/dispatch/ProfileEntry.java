@@ -10,6 +10,7 @@ import io.ostraka.core.operation.User;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
+import org.bson.BsonType;
 
 /**
  * A finished operation. Its {@code system.profile} document is built on demand.
@@ -30,6 +31,30 @@ record ProfileEntry(
 
     long millis() {
         return tookNanos / 1_000_000;
+    }
+
+    LoggedCommand shortened(int maxBytes) {
+        return LoggedCommand.of(operation.command(), operation.request(), fields, maxBytes);
+    }
+
+    /** Returns the number of documents that an {@code insert} stored; empty for other commands. */
+    Optional<Long> inserted() {
+        return operation.command().equals("insert")
+                ? Optional.of(reply.map(answer -> answer.find("n"))
+                        .map(count -> count.value().asNumber().longValue())
+                        .orElse(0L))
+                : Optional.empty();
+    }
+
+    Optional<String> appName() {
+        return operation
+                .client()
+                .metadata()
+                .map(metadata -> metadata.find("application"))
+                .filter(RawCursor::isDocument)
+                .map(application -> application.document().find("name"))
+                .filter(name -> name.type() == BsonType.STRING)
+                .map(RawCursor::string);
     }
 
     RawDocument toRaw() {
@@ -87,7 +112,11 @@ record ProfileEntry(
         };
         Optional<List<RawDocument>> several = statements.isEmpty() ? Optional.empty() : fields.documents(statements);
         boolean one = several.isPresent() && several.get().size() == 1;
-        RawDocument shown = one ? several.get().getFirst() : operation.request();
+        LoggedCommand logged = one ? new LoggedCommand(several.get().getFirst(), 0) : shortened(COMMAND_BYTES);
+        if (logged.omittedStatements() > 0) {
+            entry.put("omittedStatements", logged.omittedStatements());
+        }
+        RawDocument shown = logged.body();
         if (shown.size() > COMMAND_BYTES) {
             String text = shown.toString();
             entry.openDocument("command")
@@ -153,13 +182,7 @@ record ProfileEntry(
         String remote = operation.client().remote();
         int port = remote.lastIndexOf(':');
         entry.put("client", port < 0 ? remote : remote.substring(0, port));
-        operation
-                .client()
-                .metadata()
-                .map(metadata -> metadata.find("application"))
-                .filter(RawCursor::isDocument)
-                .map(application -> application.document().find("name"))
-                .ifPresent(appName -> entry.value("appName", appName));
+        appName().ifPresent(name -> entry.put("appName", name));
         User user = operation.client().user().effective().orElse(User.NOBODY);
         return entry.put("allUsers", user.toBson())
                 .put("user", user.name().isEmpty() ? "" : user.name() + "@" + user.database());

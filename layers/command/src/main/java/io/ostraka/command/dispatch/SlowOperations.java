@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** Logs slow operations and feeds the profiler. Thread-safe. */
 public final class SlowOperations {
@@ -117,7 +118,7 @@ public final class SlowOperations {
                 ? settings.filter().get().test().test(ended.toRaw())
                 : ended.millis() >= thresholdMillis && isInSample();
         if (slow || settings.level() == 2) {
-            log(operation, ended.millis());
+            log(ended);
         }
         // At level 2 a filter still chooses what is kept.
         boolean kept = settings.level() == 1 && slow
@@ -132,22 +133,32 @@ public final class SlowOperations {
         return sampleRate >= 1 || random.getAsDouble() < sampleRate;
     }
 
-    private static void log(Operation operation, long millis) {
+    private static void log(ProfileEntry ended) {
         if (!LOG.isInfoEnabled()) {
             return;
         }
-        LOG.atInfo()
+        Operation operation = ended.operation();
+        LoggedCommand command = ended.shortened(SHOWN_BYTES);
+        LoggingEventBuilder line = LOG.atInfo()
                 .addKeyValue("id", 51803)
                 .addKeyValue("type", "command")
                 .addKeyValue("ns", operation.database() + ".$cmd")
-                .addKeyValue("command", shown(operation))
+                .addKeyValue("command", shown(operation, command.body()))
                 .addKeyValue("remote", operation.client().remote())
-                .addKeyValue("durationMillis", millis)
-                .log("Slow query");
+                .addKeyValue("durationMillis", ended.millis());
+        if (ended.appName().isPresent()) {
+            line = line.addKeyValue("appName", ended.appName().get());
+        }
+        if (ended.inserted().isPresent()) {
+            line = line.addKeyValue("ninserted", ended.inserted().get());
+        }
+        if (command.omittedStatements() > 0) {
+            line = line.addKeyValue("omittedStatements", command.omittedStatements());
+        }
+        line.log("Slow query");
     }
 
-    private static String shown(Operation operation) {
-        RawDocument request = operation.request();
+    private static String shown(Operation operation, RawDocument request) {
         if (request.size() > SHOWN_BYTES) {
             return operation.command() + " of " + request.size() + " bytes";
         }

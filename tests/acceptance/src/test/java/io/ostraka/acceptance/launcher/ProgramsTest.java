@@ -200,6 +200,7 @@ class ProgramsTest {
             }
             assertThat(process.stop()).isZero();
             assertThat(folder.resolve("yaml.pid")).doesNotExist();
+            assertThat(Files.readString(folder.resolve("yaml.log"))).contains("\"ninserted\": 1");
         } finally {
             process.kill();
         }
