@@ -62,6 +62,10 @@ public record Broadcast(String shape, double share, String advice, Set<String> i
         if (query.assignments().values().containsKey(leading) && !query.modifies(leading)) {
             return "add " + Formats.name(leading.text()) + " to the filter, with its value before the update";
         }
-        return query.join().isPresent() ? "also join on " + Formats.name(leading.text()) : reason;
+        return query.join()
+                        .filter(join -> !join.foreignFields().contains(leading.text()))
+                        .isPresent()
+                ? "also join on " + Formats.name(leading.text())
+                : reason;
     }
 }

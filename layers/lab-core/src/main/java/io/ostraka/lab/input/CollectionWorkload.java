@@ -29,6 +29,7 @@ final class CollectionWorkload {
     private long multiUpdateBytesLeft;
     private final Reservoir<Query> queries;
     private long inserts;
+    private boolean unknownBatchSizes;
     private long incomplete;
     private long fastestMillis = Long.MAX_VALUE;
 
@@ -39,12 +40,17 @@ final class CollectionWorkload {
 
     void add(LogReader.Statement statement) {
         if (statement.isInsert()) {
+            unknownBatchSizes |= statement.entry().isString("command")
+                    && statement.body().isString("insert")
+                    && !statement.entry().containsKey("ninserted")
+                    && statement.documents().isEmpty();
             inserts += statement.entry().get("ninserted") instanceof BsonNumber count
                             && !statement.body().containsKey("document")
                     ? count.longValue()
                     : Math.max(1, statement.documents().size());
         } else if (statement.truncated()) {
-            incomplete++;
+            incomplete +=
+                    statement.entry().get("omittedStatements") instanceof BsonNumber count ? count.longValue() : 1;
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
                     .ifPresent(
@@ -109,11 +115,16 @@ final class CollectionWorkload {
             diagnostics.note(
                     "The profiler does not link updates and deletes to their transactions, so more transactions may span shards than reported. Pass a log with --queries to count them.");
         }
+        if (workloads.stream().anyMatch(workload -> workload.unknownBatchSizes)) {
+            diagnostics.note(
+                    "The log does not show how many documents each insert had, so each counts as one. If the application inserts in batches, a hot shard matters more than reported; use the profiler or a log of the current release.");
+        }
         long omitted = reader.unattributed()
                 + workloads.stream().mapToLong(CollectionWorkload::incomplete).sum();
         if (omitted > 0) {
             diagnostics.note(
-                    "Operations left out because the server logged them incompletely: " + Formats.count(omitted) + ".");
+                    "Operations left out because the server logged them incompletely: " + Formats.count(omitted)
+                            + ". Sampled queries are complete. MongoDB logs updates and deletes in full only on a mongod.");
         }
     }
 }

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -56,8 +55,7 @@ public final class DatabaseWorkload {
         transactions.add(statement);
         if (!statement.repeated()) {
             workload.add(statement);
-            Optional<RawDocument> collation = Optional.ofNullable(defaultCollations.get(statement.collection()));
-            for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), collation)) {
+            for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), defaultCollations)) {
                 if (workloads.containsKey(read.collection())) {
                     workloads.get(read.collection()).add(read);
                     read.query().join().filter(_ -> statement.isSampledJoin()).ifPresent(sampledJoins::add);
@@ -77,6 +75,10 @@ public final class DatabaseWorkload {
 
     public Map<TransactionShape, Long> transactions() {
         return transactions.shapes(database);
+    }
+
+    public boolean hasPartialTransactions() {
+        return reader.hasPartialTransactions();
     }
 
     /** Returns the number of queries and inserted documents. */

@@ -13,6 +13,7 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.router.target.JoinFilters;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -23,14 +24,17 @@ import org.jspecify.annotations.NullMarked;
 final class JoinParser {
     record ForeignRead(String collection, Query query, int bytes) {}
 
+    private static final RawDocument SIMPLE = RawDocument.of(BsonDocument.parse("{locale: 'simple'}"));
+
     private JoinParser() {}
 
-    static List<ForeignRead> parse(LogReader.Statement statement, Views views, Optional<RawDocument> defaultCollation) {
+    static List<ForeignRead> parse(
+            LogReader.Statement statement, Views views, Map<String, RawDocument> defaultCollations) {
         if (statement.truncated()) {
             return List.of();
         }
-        Optional<RawDocument> collation =
-                QueryParser.collation(statement.body()).or(() -> defaultCollation);
+        Optional<RawDocument> collation = QueryParser.collation(statement.body())
+                .or(() -> Optional.ofNullable(defaultCollations.get(statement.collection())));
         // The router runs all joins in a transaction or under a collation.
         boolean onShards = !statement.command().containsKey("autocommit")
                 && Collation.of(collation).isSimple();
@@ -46,7 +50,10 @@ final class JoinParser {
                             false,
                             FilterParser.parse(filter.constants(), Variables.NONE),
                             List.of(),
-                            collation,
+                            // A join does not use the default collation of the joined collection.
+                            collation.isEmpty() && defaultCollations.containsKey(filter.collection())
+                                    ? Optional.of(SIMPLE)
+                                    : collation,
                             Variables.NONE,
                             List.of(),
                             QueryParser.readFlags(statement.command()),

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -92,6 +93,7 @@ public final class LogReader {
     private final IndirectUses indirectUses = new IndirectUses();
     private boolean sampled;
     private boolean profiledWithoutSession;
+    private boolean partialTransactions;
     private long records;
     private long unattributed;
     private BsonDocument attributes = new BsonDocument();
@@ -180,18 +182,22 @@ public final class LogReader {
         }
         attributes = operation;
         BsonValue logged = operation.get("command", new BsonDocument());
-        // Ostraka logs the command as a string, and only its name and size if it is long.
+        // Ostraka logs the command as a string, and only its name and size if it cannot be shortened.
         if (logged instanceof BsonString string && !string.getValue().startsWith("{")) {
-            unattributed += DATA_COMMANDS.stream()
-                            .filter(name -> !name.equals("insert"))
-                            .anyMatch(string.getValue()::startsWith)
-                    ? 1
-                    : 0;
+            unattributed += DATA_COMMANDS.stream().anyMatch(string.getValue()::startsWith) ? 1 : 0;
             return;
         }
         BsonDocument command =
                 logged instanceof BsonString string ? ShellJson.parse(string.getValue()) : logged.asDocument();
         String namespace = text(operation, "ns");
+        if (operation.get("omittedStatements") instanceof BsonNumber omitted) {
+            if (command.containsKey("bulkWrite")) {
+                unattributed += omitted.longValue();
+                partialTransactions |= command.containsKey("autocommit");
+            } else {
+                addCommand(commandName(command), namespace, command, true);
+            }
+        }
 
         if (command.containsKey("$truncated")) {
             addStatement(type, namespace, command, command, true);
@@ -224,6 +230,10 @@ public final class LogReader {
     }
 
     private void addBulkWrite(BsonDocument command, boolean truncated) {
+        if (!command.containsKey("ops") && !repeated) {
+            unattributed++;
+            partialTransactions |= command.containsKey("autocommit");
+        }
         BsonArray namespaces = command.getArray("nsInfo", new BsonArray());
         for (BsonValue value : command.getArray("ops", new BsonArray())) {
             BsonDocument statement = value.asDocument();
@@ -249,6 +259,7 @@ public final class LogReader {
                 attributes,
                 truncated,
                 repeated);
+        partialTransactions |= truncated && !repeated && !parsed.isInsert() && command.containsKey("autocommit");
         sink.accept(parsed);
         if (!writingConnection.isEmpty()) {
             pendingWrites.add(writingConnection, parsed);
@@ -286,11 +297,16 @@ public final class LogReader {
         return profiledWithoutSession;
     }
 
+    /** Returns whether transactions may have statements whose filters the records do not show. */
+    boolean hasPartialTransactions() {
+        return partialTransactions || profiledWithoutSession;
+    }
+
     long records() {
         return records;
     }
 
-    /** Returns the number of queries that were logged without their collection. */
+    /** Returns the number of operations that were logged without their collection or statement. */
     long unattributed() {
         return unattributed;
     }

@@ -7,7 +7,6 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.TransactionShape;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -53,7 +52,7 @@ public final class QuerySampler {
         if (used) {
             workload.add(statement);
         }
-        for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), Optional.empty())) {
+        for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), Map.of())) {
             if (selector.isChosen(statement.database(), read.collection())
                     && selects(statement.database(), read.collection())) {
                 workload.add(read);

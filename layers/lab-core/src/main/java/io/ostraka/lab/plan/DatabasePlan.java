@@ -45,5 +45,5 @@ public record DatabasePlan(
     public record Count(long total, long acrossShards, long withoutColocation) {}
 
     /** The effect of the plan on operations that use several documents. */
-    public record Locality(Count joins, Count transactions) {}
+    public record Locality(Count joins, Count transactions, boolean partialTransactions) {}
 }

@@ -182,7 +182,8 @@ final class JointChoice {
                 new DatabasePlan.Count(
                         transactions.values().stream().mapToLong(count -> count).sum(),
                         Math.round(transactionsAcrossShards(current)),
-                        Math.round(transactionsAcrossShards(separate))));
+                        Math.round(transactionsAcrossShards(separate))),
+                workload.hasPartialTransactions());
     }
 
     private double joinsAcrossShards(Map<String, Placement> placements) {

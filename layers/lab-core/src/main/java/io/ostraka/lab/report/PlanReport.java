@@ -131,7 +131,12 @@ public final class PlanReport extends Report {
     private List<String> locality() {
         List<String> sentences = new ArrayList<>();
         describe(plan.locality().joins(), "joins").ifPresent(sentences::add);
-        describe(plan.locality().transactions(), "transactions").ifPresent(sentences::add);
+        describe(plan.locality().transactions(), "transactions")
+                .map(text -> plan.locality().partialTransactions()
+                        ? text
+                                + " The real share can be much higher, because the input does not show all their statements."
+                        : text)
+                .ifPresent(sentences::add);
         if (plan.sharded().stream()
                 .anyMatch(collection -> collection.colocateWith().isPresent())) {
             sentences.add("Colocated collections migrate together, and must leave their group to be resharded.");

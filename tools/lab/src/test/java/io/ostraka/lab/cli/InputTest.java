@@ -202,6 +202,7 @@ class InputTest {
                 {bulkWrite: 1, ops: [{insert: 0, document: {}}, {delete: 0, filter: {f: 1}}], nsInfo: [{ns: 'shop.c'}]}
                 {find: 'c', filter: {g: {$nonsense: 1}}}
                 {msg: 'Slow query', attr: {type: 'msg', ns: 'shop.c', command: {update: 0, filter: {h: 1}, updateMods: {}}}}
+                {op: 'update', ns: 'shop.c', command: {update: 'c', updates: []}, omittedStatements: 4}
                 """);
         assertThat(run.best().get("targeting", Document.class).getList("shapes", Document.class))
                 .extracting(shape -> shape.get("count") + " " + shape.get("shape"))
@@ -214,7 +215,7 @@ class InputTest {
                         "1 delete {f: ?}",
                         "1 update {h: ?}");
         assertThat(run.json()).containsEntry("collection", "shop.c");
-        assertThat(run.out()).contains("the fastest took 120 ms", "incompletely: 1");
+        assertThat(run.out()).contains("the fastest took 120 ms", "incompletely: 5");
         assertThat(run.err()).contains("q.log:12: skipped");
     }
 

@@ -70,6 +70,29 @@ class LocalityTest {
     }
 
     @Test
+    void qualifiesTheShareIfFiltersAreMissing() throws IOException {
+        var _ = plan(
+                "accountId",
+                "#",
+                entry("command", "accounts", "find: 'accounts', filter: {_id: #}, " + SESSION)
+                        + entry("command", "$cmd", "bulkWrite: 1, " + SESSION));
+        assertThat(LabRun.of("--database=shop", "--dump", directory, "--queries", directory.resolve("app.log"))
+                        .out())
+                .contains("The real share can be much higher", "incompletely: 1,000");
+    }
+
+    @Test
+    void aJoinIgnoresTheDefaultCollationOfTheJoinedCollection() throws IOException {
+        Files.writeString(
+                directory.resolve("entries.metadata.json"), "{options: {collation: {locale: 'en'}}, indexes: []}");
+        String join =
+                "{aggregate: 'accounts', pipeline: [{$match: {_id: 'a#'}}, {$lookup: {from: 'entries', localField: '_id', foreignField: 'accountId', as: 'e'}}]}";
+        assertThat(plan("accountId", "'a#'", join).out())
+                .contains("colocateWith", "simple")
+                .doesNotContain("$lookup in");
+    }
+
+    @Test
     void colocatesForTransactionsThatOnlyInsert() throws IOException {
         assertThat(plan("accountId", "#", insert("accounts") + insert("entries"))
                         .out())
