@@ -1,5 +1,6 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.command.dispatch.Secrets;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -75,7 +76,7 @@ public final class CurrentOperations {
                 .put("ns", namespace.substring(0, Math.min(namespace.length(), SHOWN_BYTES)));
         operation.options().lsid().ifPresent(lsid -> row.put("lsid", lsid));
         if (operation.request().size() <= SHOWN_BYTES) {
-            row.put("command", operation.request());
+            row.put("command", Secrets.maskCredentials(operation.database(), operation.request()));
         } else {
             row.put(
                     "command",

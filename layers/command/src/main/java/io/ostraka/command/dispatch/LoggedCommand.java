@@ -3,16 +3,19 @@ package io.ostraka.command.dispatch;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A request as the log and the profiler show it. A write has as many of its statements as fit, also those of a document
- * sequence. Inserted documents appear only if they were in the body, and all of it fits.
+ * A request as the log and the profiler show it. A write has its statements, also those of a document
+ * sequence, or an even sample of them, from which the shard key lab extrapolates.
+ * Inserted documents appear only if they were in the body, and all of it fits.
  */
 @NullMarked
 record LoggedCommand(RawDocument body, int omittedStatements) {
@@ -22,8 +25,16 @@ record LoggedCommand(RawDocument body, int omittedStatements) {
     /** Covers an array element's type and index, and the ends of the array and the command. */
     private static final int ELEMENT_OVERHEAD = 16;
 
+    private static final int MAX_VALUE_BYTES = 256;
+
+    /** Steps of this share of a batch spread evenly, however few are taken. */
+    private static final double GOLDEN_SECTION = 0.618_033_988_75;
+
     /** The result exceeds {@code maxBytes} if the request does so without its statements. */
     static LoggedCommand of(String command, RawDocument request, Fields fields, int maxBytes) {
+        if (command.equalsIgnoreCase("findAndModify") && request.size() > maxBytes) {
+            return new LoggedCommand(shortenUpdate(request, "update", maxBytes), 0);
+        }
         String batch = BATCH_FIELDS.get(command);
         if (batch == null || (fields.sequenceNames().isEmpty() && request.size() <= maxBytes)) {
             return new LoggedCommand(request, 0);
@@ -51,18 +62,74 @@ record LoggedCommand(RawDocument body, int omittedStatements) {
     /** Returns the number of documents that fit. */
     private static int append(RawBuilder body, String name, List<RawDocument> documents, int maxBytes) {
         body.openArray(name);
-        int count = 0;
-        for (RawDocument document : documents) {
-            RawDocument shown = document.find("document") == null
-                    ? document
-                    : without(document, Set.of("document")).build();
-            if (body.size() + shown.size() + ELEMENT_OVERHEAD > maxBytes) {
-                break;
-            }
-            body.put(Integer.toString(count++), shown);
+        List<RawDocument> shown = sample(documents, maxBytes - body.size());
+        for (int i = 0; i < shown.size(); i++) {
+            body.put(Integer.toString(i), shown.get(i));
         }
         body.close();
-        return count;
+        return shown.size();
+    }
+
+    /** Returns statements from all parts of a batch, in their order. */
+    private static List<RawDocument> sample(List<RawDocument> statements, int maxBytes) {
+        boolean fits = statements.stream()
+                        .mapToLong(each -> each.size() + ELEMENT_OVERHEAD)
+                        .sum()
+                <= maxBytes;
+        int count = statements.size();
+        long step = Math.max(1, Math.round(count * GOLDEN_SECTION));
+        while (BigInteger.valueOf(step).gcd(BigInteger.valueOf(count)).intValue() > 1) {
+            step++;
+        }
+        Map<Integer, RawDocument> chosen = new TreeMap<>();
+        int bytesLeft = maxBytes;
+        for (int i = 0; i < count; i++) {
+            int index = (int) (i * step % count);
+            RawDocument shown =
+                    without(statements.get(index), Set.of("document")).build();
+            if (!fits) {
+                shown = shortenUpdate(shown, shown.find("u") == null ? "updateMods" : "u", maxBytes - ELEMENT_OVERHEAD);
+            }
+            bytesLeft -= shown.size() + ELEMENT_OVERHEAD;
+            if (bytesLeft < 0) {
+                break;
+            }
+            chosen.put(index, shown);
+        }
+        return List.copyOf(chosen.values());
+    }
+
+    /** Makes room for the filter by omitting the update's long values, or else the whole update. */
+    private static RawDocument shortenUpdate(RawDocument statement, String name, int maxBytes) {
+        RawCursor update = statement.find(name);
+        if (update == null
+                || update.valueSize() <= MAX_VALUE_BYTES
+                || !(update.isDocument() || update.type() == BsonType.ARRAY)) {
+            return statement;
+        }
+        RawBuilder shown = without(statement, Set.of(name));
+        appendShortValues(
+                update.isDocument() ? shown.openDocument(name) : shown.openArray(name), update.document(), maxBytes);
+        RawDocument shortened = shown.close().build();
+        return shortened.size() <= maxBytes
+                ? shortened
+                : without(statement, Set.of(name)).build();
+    }
+
+    /** The placeholder is an array, which the lab cannot take for the value of a shard key. */
+    private static void appendShortValues(RawBuilder shown, RawDocument document, int maxBytes) {
+        for (RawCursor field = document.cursor(); shown.size() <= maxBytes && field.next(); ) {
+            if (field.valueSize() <= MAX_VALUE_BYTES) {
+                shown.element(field);
+            } else if (field.isDocument()) {
+                appendShortValues(shown.openDocument(field.name()), field.document(), maxBytes);
+                shown.close();
+            } else {
+                shown.openArray(field.name())
+                        .put("0", field.valueSize() + " bytes omitted")
+                        .close();
+            }
+        }
     }
 
     /** Accepts any type, because a command that failed is logged too. */

@@ -116,7 +116,7 @@ record ProfileEntry(
         if (logged.omittedStatements() > 0) {
             entry.put("omittedStatements", logged.omittedStatements());
         }
-        RawDocument shown = logged.body();
+        RawDocument shown = Secrets.maskCredentials(operation.database(), logged.body());
         if (shown.size() > COMMAND_BYTES) {
             String text = shown.toString();
             entry.openDocument("command")

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Map;
+import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Removes passwords and authentication messages from requests before they can be logged or listed. */
@@ -24,6 +25,28 @@ public final class Secrets {
             "speculativeAuthenticate");
 
     private Secrets() {}
+
+    /** Masks the password hashes in a direct write of user documents. The result is for display and must not be run. */
+    public static RawDocument maskCredentials(String database, RawDocument request) {
+        return database.equals("admin")
+                ? appendMasked(new RawBuilder(), request).build()
+                : request;
+    }
+
+    private static RawBuilder appendMasked(RawBuilder masked, RawDocument document) {
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            String name = field.name();
+            if (name.equals("credentials") || name.startsWith("credentials.")) {
+                masked.put(name, "xxx");
+            } else if (field.isDocument() || field.type() == BsonType.ARRAY) {
+                appendMasked(field.isDocument() ? masked.openDocument(name) : masked.openArray(name), field.document())
+                        .close();
+            } else {
+                masked.element(field);
+            }
+        }
+        return masked;
+    }
 
     public static RawDocument redact(String command, RawDocument request) {
         String secret = FIELDS.get(command);

@@ -162,6 +162,6 @@ public final class SlowOperations {
         if (request.size() > SHOWN_BYTES) {
             return operation.command() + " of " + request.size() + " bytes";
         }
-        return request.toString();
+        return Secrets.maskCredentials(operation.database(), request).toString();
     }
 }

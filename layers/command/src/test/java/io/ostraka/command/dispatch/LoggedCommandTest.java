@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,37 @@ class LoggedCommandTest {
     private static LoggedCommand log(String database, String json, Map<String, List<RawDocument>> sequences) {
         String name = BsonDocument.parse(json).getFirstKey();
         return LoggedCommand.of(name, raw(json), new Fields(name, database, raw(json), sequences), MAX_BYTES);
+    }
+
+    @Test
+    void samplesAllPartsOfABatch() {
+        var deletes = IntStream.range(0, 100)
+                .mapToObj(i -> raw("{q: {part: " + i / 25 + "}}"))
+                .toList();
+        assertThat(log("d", "{delete: 'c'}", Map.of("deletes", deletes)).body().toString())
+                .containsSubsequence(": 0", ": 1", ": 2", ": 3");
+    }
+
+    @Test
+    void aLongUpdateKeepsItsFilter() {
+        String update = "{$set: {b: 2, c: '" + "x".repeat(995) + "'}}";
+        String shown = "{$set: {b: 2, c: ['1000 bytes omitted']}}";
+        for (String command : List.of(
+                "{update: 'c', updates: [{q: {a: 1}, u: #}]}", "{findAndModify: 'c', query: {a: 1}, update: [#]}")) {
+            assertThat(log("d", command.replace("#", update), Map.of()).body())
+                    .isEqualTo(raw(command.replace("#", shown)));
+        }
+        String wide = "{b: '#', c: '#'}".replace("#", "x".repeat(200));
+        assertThat(log("d", "{update: 'c', updates: [{q: {a: 1}, u: " + wide + "}]}", Map.of())
+                        .body())
+                .isEqualTo(raw("{update: 'c', updates: [{q: {a: 1}}]}"));
+    }
+
+    @Test
+    void masksPasswordHashes() {
+        String command = "{updates: [{u: {user: 'u', credentials: #}}, {u: {$set: {'credentials.SCRAM-SHA-1': #}}}]}";
+        assertThat(Secrets.maskCredentials("admin", raw(command.replace("#", "{storedKey: 'k'}"))))
+                .isEqualTo(raw(command.replace("#", "'xxx'")));
     }
 
     @Test
