@@ -33,7 +33,7 @@ public record ShardLoad(
             return new ShardLoad(shards, 1, inserts, 0, 0, 0);
         }
         double mean = queries.meanShards() / shards;
-        double skew = excess(queries.busiestReach(), mean, queries.count(), shards);
+        double skew = excess(queries.busiestReach(), mean, queries.observations(), shards);
         double moves = keyUpdateShare * DISTRIBUTED_WRITE_REQUESTS / shards;
         double assumed = inserts > 0 && inserts + ROUNDING > mean - even + skew + moves
                 ? 1 - MIN_ASSUMED_SHARE
@@ -44,10 +44,12 @@ public record ShardLoad(
                         (double) data.inserts() / (data.inserts() + data.totalQueries()),
                         MIN_LOGGED_SHARE,
                         1 - MIN_LOGGED_SHARE);
+        // An upsert may insert. Routing it against the final chunks hides the hot shard that it met at the time.
+        double upserts = data.inserts() == 0 ? 0 : Math.max(0, queries.targetedUpsertShare() * inserts - skew);
         return new ShardLoad(
                 shards,
                 share,
-                share * inserts,
+                share * inserts + (1 - share) * upserts,
                 (1 - share) * Math.max(0, mean - even),
                 (1 - share) * skew,
                 (1 - share) * moves);

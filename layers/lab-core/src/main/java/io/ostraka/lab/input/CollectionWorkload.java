@@ -47,14 +47,14 @@ final class CollectionWorkload {
             inserts += statement.entry().get("ninserted") instanceof BsonNumber count
                             && !statement.body().containsKey("document")
                     ? count.longValue()
-                    : Math.max(1, statement.documents().size());
+                    : Math.max(statement.weight(), statement.documents().size());
         } else if (statement.truncated()) {
             incomplete +=
                     statement.entry().get("omittedStatements") instanceof BsonNumber count ? count.longValue() : 1;
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
                     .ifPresent(
-                            query -> add(query, RawDocument.of(statement.body()).size()));
+                            query -> add(query, RawDocument.of(statement.body()).size(), statement.weight()));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());
             }
@@ -65,8 +65,10 @@ final class CollectionWorkload {
         queries.add(read.query(), read.bytes());
     }
 
-    private void add(Query query, int bytes) {
-        queries.add(query, bytes);
+    private void add(Query query, int bytes, int weight) {
+        for (int i = 0; i < weight; i++) {
+            queries.add(query, bytes);
+        }
         if (query.flags().contains(Query.Flag.MULTI)
                 && multiUpdates.size() < MAX_UPDATE_KINDS
                 && bytes <= multiUpdateBytesLeft
@@ -118,6 +120,10 @@ final class CollectionWorkload {
         if (workloads.stream().anyMatch(workload -> workload.unknownBatchSizes)) {
             diagnostics.note(
                     "The log does not show how many documents each insert had, so each counts as one. If the application inserts in batches, a hot shard matters more than reported; use the profiler or a log of the current release.");
+        }
+        if (reader.hasExtrapolatedBatches()) {
+            diagnostics.note(
+                    "The server logged only a sample of each large batch of writes. The rest is assumed to be like that sample.");
         }
         long omitted = reader.unattributed()
                 + workloads.stream().mapToLong(CollectionWorkload::incomplete).sum();

@@ -105,7 +105,7 @@ public final class DatabaseWorkload {
                 workload.rareMultiUpdates(),
                 workload.total(),
                 workload.inserts(),
-                reader.indirectUses(collection.namespace()),
+                reader.indirectUses(collection.namespace(), workload),
                 Map.of(),
                 0,
                 List.of());

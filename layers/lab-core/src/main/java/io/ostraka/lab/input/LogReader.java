@@ -26,6 +26,7 @@ public final class LogReader {
      * @param command the enclosing command, or the statement itself
      * @param entry the log or profiler entry's attributes; empty for other sources
      * @param repeated whether an earlier entry reported the statement, without its command
+     * @param weight the number of statements that this one stands for; above 1 if the server logged part of a batch
      */
     record Statement(
             String name,
@@ -35,7 +36,8 @@ public final class LogReader {
             BsonDocument command,
             BsonDocument entry,
             boolean truncated,
-            boolean repeated) {
+            boolean repeated,
+            int weight) {
         boolean isInsert() {
             return name.equals("insert");
         }
@@ -46,7 +48,7 @@ public final class LogReader {
         }
 
         Statement repeatedIn(BsonDocument enclosing) {
-            return new Statement(name, database, collection, body, enclosing, entry, truncated, true);
+            return new Statement(name, database, collection, body, enclosing, entry, truncated, true, weight);
         }
 
         /** Returns the inserted documents, which logs often omit. */
@@ -58,6 +60,8 @@ public final class LogReader {
     }
 
     private static final int MAX_CONNECTIONS = 100_000;
+    private static final int MAX_BATCH_STATEMENTS = 100_000;
+    private static final double MAX_INCOMPLETE_SHARE = 0.1;
     private static final BsonString EMPTY = new BsonString("");
     private static final List<String> DATA_COMMANDS = List.of(
             "find",
@@ -94,13 +98,20 @@ public final class LogReader {
     private boolean sampled;
     private boolean profiledWithoutSession;
     private boolean partialTransactions;
+    private boolean extrapolated;
     private long records;
+    private long statements;
     private long unattributed;
     private BsonDocument attributes = new BsonDocument();
     private boolean repeated;
 
     /** The connection of the current log entry if it is a write statement, or else empty. */
     private String writingConnection = "";
+
+    /** The current entry's statements that are still to be read, and the omitted ones that they stand for. */
+    private int shownLeft;
+
+    private int omittedLeft;
 
     private Views views = Views.NONE;
 
@@ -120,6 +131,7 @@ public final class LogReader {
     public void add(BsonDocument record) {
         attributes = new BsonDocument();
         repeated = false;
+        shownLeft = 0;
         writingConnection = "";
         sampled |= record.containsKey("cmdName");
         if (record.isString("msg")) {
@@ -191,9 +203,14 @@ public final class LogReader {
                 logged instanceof BsonString string ? ShellJson.parse(string.getValue()) : logged.asDocument();
         String namespace = text(operation, "ns");
         if (operation.get("omittedStatements") instanceof BsonNumber omitted) {
-            if (command.containsKey("bulkWrite")) {
+            String batch = command.containsKey("bulkWrite") ? "ops" : commandName(command) + "s";
+            shownLeft = command.getArray(batch, new BsonArray()).size();
+            partialTransactions |= command.containsKey("autocommit");
+            if (shownLeft > 0) {
+                omittedLeft = Math.clamp(omitted.longValue(), 0, MAX_BATCH_STATEMENTS);
+                extrapolated = true;
+            } else if (command.containsKey("bulkWrite")) {
                 unattributed += omitted.longValue();
-                partialTransactions |= command.containsKey("autocommit");
             } else {
                 addCommand(commandName(command), namespace, command, true);
             }
@@ -250,6 +267,8 @@ public final class LogReader {
     private void addStatement(
             String name, String namespace, BsonDocument statement, BsonDocument command, boolean truncated) {
         Views.Read read = views.resolve(namespace.substring(namespace.indexOf('.') + 1), statement);
+        int omitted = shownLeft > 0 ? omittedLeft / shownLeft-- : 0;
+        omittedLeft -= omitted;
         Statement parsed = new Statement(
                 name,
                 databaseOf(namespace),
@@ -258,8 +277,10 @@ public final class LogReader {
                 command,
                 attributes,
                 truncated,
-                repeated);
+                repeated,
+                1 + omitted);
         partialTransactions |= truncated && !repeated && !parsed.isInsert() && command.containsKey("autocommit");
+        statements++;
         sink.accept(parsed);
         if (!writingConnection.isEmpty()) {
             pendingWrites.add(writingConnection, parsed);
@@ -284,10 +305,14 @@ public final class LogReader {
         return document.getString(field, EMPTY).getValue();
     }
 
-    Set<IndirectUse> indirectUses(Namespace namespace) {
+    Set<IndirectUse> indirectUses(Namespace namespace, CollectionWorkload workload) {
         Set<IndirectUse> uses = indirectUses.of(namespace);
         if (sampled && views.anyOn(namespace.collection())) {
             uses.add(IndirectUse.UNSAMPLED_VIEW);
+        }
+        if (workload.incomplete() > MAX_INCOMPLETE_SHARE * workload.total()
+                || unattributed > MAX_INCOMPLETE_SHARE * statements) {
+            uses.add(IndirectUse.INCOMPLETELY_LOGGED);
         }
         return uses;
     }
@@ -300,6 +325,10 @@ public final class LogReader {
     /** Returns whether transactions may have statements whose filters the records do not show. */
     boolean hasPartialTransactions() {
         return partialTransactions || profiledWithoutSession;
+    }
+
+    boolean hasExtrapolatedBatches() {
+        return extrapolated;
     }
 
     long records() {

@@ -90,7 +90,7 @@ public final class QuerySampler {
                 workload.rareMultiUpdates(),
                 workload.total(),
                 workload.inserts(),
-                reader.indirectUses(collection.namespace()),
+                reader.indirectUses(collection.namespace(), workload),
                 own,
                 diagnostics.skipped(),
                 diagnostics.notes());

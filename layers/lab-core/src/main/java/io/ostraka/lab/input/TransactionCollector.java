@@ -90,8 +90,7 @@ final class TransactionCollector {
                     .toList();
         }
         BsonDocument equalities = new BsonDocument();
-        QueryParser.parse(
-                        statement.name(), statement.body(), statement.command().getDocument("let", new BsonDocument()))
+        QueryParser.parse(statement.name(), statement.body(), statement.command())
                 .ifPresent(query -> FilterBounds.equalities(query.filter())
                         .forEach((path, value) -> equalities.put(path.text(), value)));
         return List.of(DocumentSampler.scalars(equalities));

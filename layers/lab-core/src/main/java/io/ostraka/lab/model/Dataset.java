@@ -43,7 +43,9 @@ public record Dataset(
         /** A transaction reads it with {@code distinct}. */
         DISTINCT_IN_TRANSACTION,
         /** It has a view, whose reads the query analyzer's samples can lack. */
-        UNSAMPLED_VIEW
+        UNSAMPLED_VIEW,
+        /** Many operations that use it, or may use it, were logged without their filters. */
+        INCOMPLETELY_LOGGED
     }
 
     public Dataset with(Sample documents, List<Query> workload) {

@@ -4,6 +4,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Query;
+import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
@@ -33,6 +34,10 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
         private final double[] load;
         private final int[] requests;
         private int count;
+        private int upserts;
+        private Optional<Filter> lastWrite = Optional.empty();
+        private int copies;
+        private long squaredCopies;
         private int single;
         private int broadcast;
         private int mergeSorts;
@@ -47,6 +52,8 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
         public void add(Query query, Target target) {
             int shards = target.shards().size();
             count++;
+            countCopies(query, shards);
+            upserts += shards == 1 && query.flags().contains(Query.Flag.UPSERT) ? 1 : 0;
             contacted += shards;
             single += shards == 1 ? 1 : 0;
             broadcast += shards == load.length || target.whyBroadcast().isPresent() ? 1 : 0;
@@ -54,6 +61,23 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
             target.shards().forEach(shard -> load[Growth.shardNumber(shard)] += 1.0 / shards);
             target.shards().forEach(shard -> requests[Growth.shardNumber(shard)]++);
             whyBroadcast = whyBroadcast.or(target::whyBroadcast);
+        }
+
+        /** The copies of a statement that stands for part of a batch are adjacent and share one filter object. */
+        @SuppressWarnings("ReferenceEquality")
+        private void countCopies(Query query, int shards) {
+            copies = lastWrite.isPresent() && lastWrite.get() == query.filter() ? copies + 1 : 1;
+            squaredCopies += 2L * copies - 1;
+            lastWrite = query.write() && shards < load.length ? Optional.of(query.filter()) : Optional.empty();
+        }
+
+        /** Returns the effective sample size, which copies of a statement reduce. */
+        public int observations() {
+            return (int) ((long) count * count / Math.max(1, squaredCopies));
+        }
+
+        public double targetedUpsertShare() {
+            return perQuery(upserts);
         }
 
         public int count() {
