@@ -22,6 +22,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -260,6 +261,21 @@ public final class ShardGuard implements PlacementGuard {
         if (!received.agreesWith(mine)) {
             throw stale(namespace, received, mine);
         }
+        if (isStoredUnderAnotherName(namespace)) {
+            throw stale(namespace, received, PlacementVersion.UNTRACKED);
+        }
+    }
+
+    /** Between a rename's commit and its arrival on this shard, the new name would read as an empty collection. */
+    private boolean isStoredUnderAnotherName(Namespace namespace) {
+        var catalog = parts().views().catalog();
+        return catalog.find(namespace).isEmpty()
+                && parts().refresher()
+                        .known(namespace)
+                        .flatMap(KnownPlacement::table)
+                        .flatMap(table -> catalog.find(table.head().uuid()))
+                        .filter(entry -> !ReshardPlan.isCopy(entry.namespace()))
+                        .isPresent();
     }
 
     @Override

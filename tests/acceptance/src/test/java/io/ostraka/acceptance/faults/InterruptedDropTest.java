@@ -9,6 +9,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -68,6 +69,31 @@ class InterruptedDropTest {
     }
 
     @Test
+    @Tag("long")
+    void retryWaitsForARenameThatDropsItsTarget() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'd.old', key: {_id: 1}}");
+            client.getDatabase("d").getCollection("old").insertOne(new Document());
+            cluster.faults().stop("shard1");
+            String rename = "renameCollection: 'd.old', to: 'd.c', dropTarget: true";
+            Awaiting.await(() -> timesOut(client, "admin", rename)
+                    && admin.config("collections").countDocuments(new Document("_id", "d.c")) == 1);
+            assertThat(timesOut(client, "admin", rename)).isTrue();
+            assertThat(List.of(
+                            timesOut(client, "d", "find: 'c'"), timesOut(client, "d", "insert: 'c', documents: [{}]")))
+                    .containsOnly(true);
+
+            cluster.faults().restart("shard1");
+            assertThat(admin.refusal("{" + rename + "}")).isEqualTo(ErrorCode.NAMESPACE_NOT_FOUND.number());
+            assertThat(count(client, "d")).isOne();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void delayedRequestOfAFormerConfigPrimaryKeepsTheRecreatedDatabase(@TempDir Path directory) {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
             cluster.shard("a", 1);

@@ -20,6 +20,7 @@ import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
@@ -52,6 +53,12 @@ final class ClusterRename {
         Optional<UUID> expected = CollectionUuid.of(operation);
         CollectionLookup.checkUuid(services, request.from(), expected, operation);
         List.of(request.from(), request.to()).forEach(StoredGlobalIndex::checkNotEntries);
+        if (!isTracked(request.from())) {
+            // A retry must not report the source as missing while shards still have it under that name.
+            services.driver()
+                    .awaitFinished(
+                            Coordinator.id(RenameCollection.TYPE, request.from().toString()), operation.deadline());
+        }
         boolean tracked = isTracked(request.from());
         if (!tracked && !isTracked(request.to())) {
             return new BsonDocument("renamed", BsonBoolean.FALSE);
