@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.memory.RestartingLoop;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +39,10 @@ final class LeaderMonitor implements AutoCloseable {
         this.server = server;
         this.context = context;
         this.configuredMillis = configuredMillis;
-        thread = Thread.ofPlatform().daemon().name("leader-monitor-" + name).unstarted(this::run);
+        thread = Thread.ofPlatform()
+                .daemon()
+                .name("leader-monitor-" + name)
+                .unstarted(new RestartingLoop(context.clock(), this::run));
     }
 
     void start() {

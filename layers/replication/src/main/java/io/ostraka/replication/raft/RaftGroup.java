@@ -354,10 +354,11 @@ public final class RaftGroup implements ReplicaGroup {
             if (closed) {
                 LOG.debug("{} ended while the replica set was closed", thread.getName(), failed);
             } else {
-                LogEvent.log(LOG.atError(), 20_000_032, "{thread} failed", thread.getName(), failed);
+                // Logging fails if the heap is full, so it comes last.
                 if (failed instanceof Error) {
                     fail(failed);
                 }
+                LogEvent.log(LOG.atError(), 20_000_032, "{thread} failed", thread.getName(), failed);
             }
         }
     }
