@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 final class CollectionWorkload {
     private static final int MAX_UPDATE_KINDS = 1_000;
 
+    private record WeightedQuery(Query query, double weight) {}
+
     private record UpdateKind(String shape, List<FieldPath> modified, Set<Query.Flag> flags) {
         static UpdateKind of(Query query) {
             return new UpdateKind(query.shape(), query.modified(), query.flags());
@@ -27,7 +30,7 @@ final class CollectionWorkload {
     private final Map<UpdateKind, Query> multiUpdates = new LinkedHashMap<>();
 
     private long multiUpdateBytesLeft;
-    private final Reservoir<Query> queries;
+    private final Reservoir<WeightedQuery> queries;
     private long inserts;
     private boolean unknownBatchSizes;
     private long incomplete;
@@ -53,21 +56,22 @@ final class CollectionWorkload {
                     statement.entry().get("omittedStatements") instanceof BsonNumber count ? count.longValue() : 1;
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
-                    .ifPresent(
-                            query -> add(query, RawDocument.of(statement.body()).size(), statement.weight()));
+                    .ifPresent(query -> add(query, statement));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());
             }
         }
     }
 
-    void add(JoinParser.ForeignRead read) {
-        queries.add(read.query(), read.bytes());
+    void add(JoinParser.ForeignRead read, double weight) {
+        queries.add(new WeightedQuery(read.query(), weight), read.bytes());
     }
 
-    private void add(Query query, int bytes, int weight) {
-        for (int i = 0; i < weight; i++) {
-            queries.add(query, bytes);
+    private void add(Query query, LogReader.Statement statement) {
+        int bytes = RawDocument.of(statement.body()).size();
+        WeightedQuery weighted = new WeightedQuery(query, statement.sampleWeight());
+        for (int i = 0; i < statement.weight(); i++) {
+            queries.add(weighted, bytes);
         }
         if (query.flags().contains(Query.Flag.MULTI)
                 && multiUpdates.size() < MAX_UPDATE_KINDS
@@ -99,8 +103,20 @@ final class CollectionWorkload {
         return fastestMillis;
     }
 
+    /** Returns the sample, with queries repeated or dropped in proportion to their weights. Its size stays the same. */
     List<Query> queries() {
-        return queries.values();
+        List<WeightedQuery> sample = queries.values();
+        double mean =
+                sample.stream().mapToDouble(WeightedQuery::weight).average().orElse(1);
+        List<Query> resampled = new ArrayList<>();
+        double due = 0;
+        for (WeightedQuery each : sample) {
+            due += each.weight / mean;
+            while (resampled.size() < Math.round(due)) {
+                resampled.add(each.query);
+            }
+        }
+        return List.copyOf(resampled);
     }
 
     /** Notes how a log may misrepresent the workloads that were read from it. */

@@ -57,7 +57,7 @@ public final class DatabaseWorkload {
             workload.add(statement);
             for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), defaultCollations)) {
                 if (workloads.containsKey(read.collection())) {
-                    workloads.get(read.collection()).add(read);
+                    workloads.get(read.collection()).add(read, statement.sampleWeight());
                     read.query().join().filter(_ -> statement.isSampledJoin()).ifPresent(sampledJoins::add);
                 }
             }

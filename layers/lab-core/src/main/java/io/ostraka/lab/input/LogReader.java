@@ -24,7 +24,7 @@ public final class LogReader {
      *
      * @param database empty if the record does not name it
      * @param command the enclosing command, or the statement itself
-     * @param entry the log or profiler entry's attributes; empty for other sources
+     * @param entry the log or profiler entry's attributes, or the sampled query; empty for other sources
      * @param repeated whether an earlier entry reported the statement, without its command
      * @param weight the number of statements that this one stands for; above 1 if the server logged part of a batch
      */
@@ -45,6 +45,13 @@ public final class LogReader {
         /** Returns whether this is a sample of the joined collection, which does not count as a query of the source. */
         boolean isSampledJoin() {
             return name.equals("join");
+        }
+
+        /** Returns the number of queries that a sample of Ostraka's query analyzer stands for, or else 1. */
+        double sampleWeight() {
+            return entry.get("weight") instanceof BsonNumber number && number.doubleValue() > 1
+                    ? Math.min(number.doubleValue(), Integer.MAX_VALUE)
+                    : 1;
         }
 
         Statement repeatedIn(BsonDocument enclosing) {
@@ -129,7 +136,7 @@ public final class LogReader {
     }
 
     public void add(BsonDocument record) {
-        attributes = new BsonDocument();
+        attributes = record.containsKey("cmdName") ? record : new BsonDocument();
         repeated = false;
         shownLeft = 0;
         writingConnection = "";

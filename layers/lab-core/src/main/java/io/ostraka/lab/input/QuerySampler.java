@@ -55,7 +55,7 @@ public final class QuerySampler {
         for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), Map.of())) {
             if (selector.isChosen(statement.database(), read.collection())
                     && selects(statement.database(), read.collection())) {
-                workload.add(read);
+                workload.add(read, statement.sampleWeight());
                 used = true;
             }
         }

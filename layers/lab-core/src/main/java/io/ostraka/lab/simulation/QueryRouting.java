@@ -35,7 +35,7 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
         private final int[] requests;
         private int count;
         private int upserts;
-        private Optional<Filter> lastWrite = Optional.empty();
+        private Optional<Filter> lastFilter = Optional.empty();
         private int copies;
         private long squaredCopies;
         private int single;
@@ -63,12 +63,13 @@ public record QueryRouting(Tally all, Tally writes, Map<String, Tally> shapes) {
             whyBroadcast = whyBroadcast.or(target::whyBroadcast);
         }
 
-        /** The copies of a statement that stands for part of a batch are adjacent and share one filter object. */
+        /** The copies of a statement that stands for others are adjacent and share one filter object. */
         @SuppressWarnings("ReferenceEquality")
         private void countCopies(Query query, int shards) {
-            copies = lastWrite.isPresent() && lastWrite.get() == query.filter() ? copies + 1 : 1;
+            copies = lastFilter.isPresent() && lastFilter.get() == query.filter() ? copies + 1 : 1;
             squaredCopies += 2L * copies - 1;
-            lastWrite = query.write() && shards < load.length ? Optional.of(query.filter()) : Optional.empty();
+            lastFilter =
+                    query.join().isEmpty() && shards < load.length ? Optional.of(query.filter()) : Optional.empty();
         }
 
         /** Returns the effective sample size, which copies of a statement reduce. */

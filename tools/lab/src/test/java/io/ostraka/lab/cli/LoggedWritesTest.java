@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,14 @@ class LoggedWritesTest {
                 "--key={n: 1}",
                 "--key=" + HASHED,
                 "--json");
+    }
+
+    @Test
+    void sampledQueriesCountByTheirWeight() throws IOException {
+        LabRun run = run(lines(10, "{ns: 'd.c', cmdName: 'delete', cmd: {deletes: [{q: {n: #}}]}, weight: 9}"));
+        assertThat(run.best().get("targeting", Document.class).getList("shapes", Document.class))
+                .extracting(shape -> shape.get("count"))
+                .containsExactly(180, 20);
     }
 
     @Test

@@ -63,8 +63,10 @@ public final class SampleStore {
 
     /** Stores the first samples of a batch, as many as the sender's share of the rate allows, and returns how many. */
     int add(SampleBatch batch, double samplesPerSecond, Operation operation) {
-
-        long quota = (long) (samplesPerSecond * trafficShare(batch) + ids.fraction());
+        double rate = samplesPerSecond * trafficShare(batch);
+        long quota = (long) (rate + ids.fraction());
+        // A burst gets no more samples than a quiet second, so each of them stands for more queries.
+        double weight = batch.seen() / Math.min(rate, batch.samples().size());
         BsonDateTime expireAt = new BsonDateTime(clock.wallMillis() + LIFETIME.toMillis());
         List<RawDocument> documents = batch.samples().stream()
                 .limit(quota)
@@ -73,6 +75,7 @@ public final class SampleStore {
                         .put("ns", batch.namespace())
                         .put("collectionUuid", batch.uuid())
                         .elements(sample)
+                        .put("weight", weight)
                         .put("expireAt", expireAt)
                         .build())
                 .toList();
