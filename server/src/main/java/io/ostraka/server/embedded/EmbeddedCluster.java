@@ -400,7 +400,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         return folder.path();
     }
 
-    /** Stops everything, routers first; a temporary folder is deleted. */
+    /**
+     * Stops everything, routers first; a temporary folder is deleted.
+     *
+     * @throws IllegalStateException if a member hangs, which can happen after the JVM has run out of heap
+     */
     @Override
     public synchronized void close() {
         if (closed) {
@@ -409,9 +413,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         closed = true;
         faults.close();
         routers.forEach(RouterProcess::close);
-        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofPlatform().name("ostraka-stop-", 0).factory())) {
-            processes.forEach(process -> threads.execute(process::close));
+        List<MemberProcess> stuck = ParallelShutdown.run(processes, MemberProcess::close, Duration.ofMinutes(1));
+        if (!stuck.isEmpty()) {
+            // They can still use the native resources and the directory.
+            throw new IllegalStateException(
+                    "Members " + stuck.stream().map(MemberProcess::address).toList() + " did not stop within a minute. "
+                            + folder.path() + " stays locked until this JVM exits.");
         }
         resources.close();
         folder.close();

@@ -646,10 +646,13 @@ public final class Member implements AutoCloseable {
         machine.progress().close();
         tasks.close();
         machine.close();
-        engine.close();
-        maintenance.close();
-        mark.close();
-        spilled.close();
-        folder.close();
+        try {
+            engine.close();
+        } finally {
+            maintenance.close();
+            mark.close();
+            spilled.close();
+            folder.close();
+        }
     }
 }
