@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,11 +24,34 @@ final class ElectionTimeout {
     private final Map<RaftPeerId, LinkDelay> followers = new ConcurrentHashMap<>();
     private volatile long configuredMillis;
     private volatile long fromLeaderMillis;
+    private volatile long tickNanos;
+    private volatile long recoveredNanos;
     private volatile LargeWrite largeWrite = new LargeWrite(0, 0);
 
     ElectionTimeout(RaftTimes times, Clock clock) {
         this.times = times;
         this.clock = clock;
+        tickNanos = clock.nanos();
+        recoveredNanos = tickNanos;
+    }
+
+    /** Records that this process is running. One thread calls it several times per timeout. */
+    void tick() {
+        long now = clock.nanos();
+        if (isTickOverdue(now)) {
+            recoveredNanos = now + TimeUnit.MILLISECONDS.toNanos(times.electionMin());
+        }
+        tickNanos = now;
+    }
+
+    private boolean isTickOverdue(long now) {
+        return TimeUnit.NANOSECONDS.toMillis(now - tickNanos) > times.electionMin();
+    }
+
+    /** Returns how long a leader waits for a follower. A leader that has just been paused has sent nothing to reply to. */
+    long leaderMillis(LinkDelay link) {
+        long now = clock.nanos();
+        return isTickOverdue(now) || recoveredNanos - now > 0 ? effective(MAX_ADAPTIVE_MILLIS) : millis(link);
     }
 
     /** Extends the adaptive timeout for a minute. While a thread copies a large array, a garbage collection stops all others. */

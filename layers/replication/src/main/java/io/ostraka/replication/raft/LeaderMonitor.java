@@ -78,6 +78,7 @@ final class LeaderMonitor implements AutoCloseable {
 
     private void run() {
         while (!closed) {
+            context.election().tick();
             try {
                 check();
                 context.election().configure(configuredMillis.getAsLong());

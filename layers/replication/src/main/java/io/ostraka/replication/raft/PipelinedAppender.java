@@ -220,7 +220,7 @@ final class PipelinedAppender implements LogAppender {
         finishInitialSync();
         long grace = refused && context.election().isAdaptive()
                 ? 0
-                : context.election().millis(delay) - context.times().electionMin();
+                : context.election().leaderMillis(delay) - context.times().electionMin();
         if (delay.silenceMillis(context.clock().nanos()) < grace) {
             follower.updateLastRpcResponseTime();
         }

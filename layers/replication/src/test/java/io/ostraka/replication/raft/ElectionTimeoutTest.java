@@ -3,10 +3,36 @@ package io.ostraka.replication.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ElectionTimeoutTest {
-    private final ElectionTimeout timeout = new ElectionTimeout(RaftTimes.DEFAULT, Clock.SYSTEM);
+    private static final class ManualClock implements Clock {
+        private long now;
+
+        @Override
+        public long wallMillis() {
+            return now / 1_000_000;
+        }
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
+            return future.isDone();
+        }
+
+        @Override
+        public void pause(long nanos) {
+            now += nanos;
+        }
+    }
+
+    private final Clock clock = new ManualClock();
+    private final ElectionTimeout timeout = new ElectionTimeout(RaftTimes.DEFAULT, clock);
     private final LinkDelay link = new LinkDelay();
 
     private long after(int heartbeats, long delayMillis) {
@@ -24,6 +50,22 @@ class ElectionTimeoutTest {
         assertThat(after(64, 1)).isEqualTo(600);
         assertThat(after(64, 150)).isEqualTo(4_950);
         assertThat(after(64, 900)).isEqualTo(10_000);
+    }
+
+    @Test
+    void aPausedLeaderBrieflyWaitsLongerUnlessTheTimeoutIsFixed() {
+        assertThat(timeout.leaderMillis(link)).isEqualTo(600);
+        clock.pause(2_000_000_000);
+        assertThat(timeout.leaderMillis(link)).isEqualTo(10_000);
+        timeout.tick();
+        assertThat(timeout.leaderMillis(link)).isEqualTo(10_000);
+        clock.pause(600_000_000);
+        timeout.tick();
+        assertThat(timeout.leaderMillis(link)).isEqualTo(600);
+
+        timeout.configure(1_000);
+        clock.pause(2_000_000_000);
+        assertThat(timeout.leaderMillis(link)).isEqualTo(1_000);
     }
 
     @Test
