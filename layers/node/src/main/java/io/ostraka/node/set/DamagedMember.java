@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member whose files do not open start empty, if its replica set has a working primary to resync it from. The damaged
+ * Lets a member whose files do not open start empty, if its replica set has a working leader to resync it from. The damaged
  * files are kept until that has succeeded. Not thread-safe.
  */
 @NullMarked
@@ -85,7 +85,7 @@ public final class DamagedMember {
         return Files.exists(directory.resolve(MOVING));
     }
 
-    /** Whether an error of opening this member is damage, and a primary that has all acknowledged writes can resync it. */
+    /** Whether an error of opening this member is damage, and a leader that has all acknowledged writes can resync it. */
     public boolean canResync(RuntimeException error, String setName, ClusterClient client, Clock clock) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (NOT_DAMAGE.matcher(cause.toString()).find()) {
@@ -105,7 +105,7 @@ public final class DamagedMember {
             return isAtItsAddress(hosts)
                     && !MajorityLossRecovery.isUnderWay(directory)
                     && !Files.exists(directory.resolve(KEPT))
-                    && hasPrimary(
+                    && hasLeader(
                             hosts,
                             setName,
                             Stamp.read(directory).memberId(),
@@ -123,10 +123,11 @@ public final class DamagedMember {
                 && (hosts.getFirst().equals(address.get()) || HostAddresses.areAliases(hosts.get(1), address.get()));
     }
 
-    private boolean hasPrimary(List<String> hosts, String setName, UUID self, MemberCalls calls, Clock clock) {
+    private boolean hasLeader(List<String> hosts, String setName, UUID self, MemberCalls calls, Clock clock) {
         Operation operation = Operation.ofProcess("startup", "admin", Deadline.in(clock, ELECTION_WAIT_MILLIS));
         while (true) {
             int reached = 0;
+            boolean interimLeader = false;
             for (String host : hosts.subList(2, hosts.size())) {
                 Optional<MemberProbe> other =
                         MemberProbe.of(calls, setName, host, operation).filter(found -> found.hasMember(self));
@@ -135,9 +136,13 @@ public final class DamagedMember {
                     return true;
                 }
                 reached += other.isPresent() ? 1 : 0;
+                interimLeader |= other.filter(MemberProbe::isInterimLeader).isPresent();
             }
             if (reached < 2) {
                 return false;
+            }
+            if (interimLeader) {
+                return true;
             }
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }

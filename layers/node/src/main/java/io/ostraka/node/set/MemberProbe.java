@@ -28,6 +28,8 @@ record MemberProbe(String host, BsonDocument status) {
     /** The IDs in the member's configuration. */
     static final String MEMBERS = "members";
 
+    private static final String INTERIM_LEADER = "interimLeader";
+
     /** Returns empty unless a process with this replica set's name replies. */
     static Optional<MemberProbe> of(ReplicaSet set, String host, Operation operation) {
         return of(set.calls(), set.name(), host, operation);
@@ -65,6 +67,12 @@ record MemberProbe(String host, BsonDocument status) {
                 .append(
                         "settled",
                         BsonBoolean.valueOf(set.raft().map(RaftGroup::isSettled).orElse(false)))
+                .append(
+                        INTERIM_LEADER,
+                        BsonBoolean.valueOf(set.raft()
+                                .map(RaftGroup::control)
+                                .filter(control -> control.leadsWithPriorityZero() && control.reachesMajority())
+                                .isPresent()))
                 .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
                 .append(
                         MemberDisks.FULL_FIELD,
@@ -129,6 +137,11 @@ record MemberProbe(String host, BsonDocument status) {
     /** Whether the member is above its disk reserve, so that it would accept writes as primary. */
     boolean hasDiskSpace() {
         return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD));
+    }
+
+    /** Whether the member leads a majority with priority 0, and so runs {@link InterimResync}. */
+    boolean isInterimLeader() {
+        return BsonBoolean.TRUE.equals(status.get(INTERIM_LEADER));
     }
 
     boolean isFree() {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,27 +23,45 @@ final class MemberReplacement {
     private MemberReplacement() {}
 
     /** Returns the configuration with the new IDs, if there are any. */
-    static Optional<KnownSet> find(ReplicaSet set, KnownSet known, Operation operation) {
+    static Optional<KnownSet> find(
+            ReplicaSet set, KnownSet known, Predicate<SetConfig.Member> included, Operation operation) {
         Map<UUID, Long> silence =
                 set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
         Map<Integer, UUID> ids = new HashMap<>(known.ids());
         known.ids().forEach((number, id) -> {
-            if (!id.equals(set.parts().self()) && silence.getOrDefault(id, Long.MAX_VALUE) >= MIN_SILENCE_MILLIS) {
-                MemberProbe.of(set, set.addressOf(known.member(id).orElseThrow()), operation)
-                        .filter(found -> !ids.containsValue(found.id())
-                                && (found.isFree()
-                                        || (found.isInGroupOf(set) && found.state() == MemberState.STARTUP2)))
+            SetConfig.Member member = known.member(id).orElseThrow();
+            boolean suspected =
+                    silence.getOrDefault(id, Long.MAX_VALUE) >= MIN_SILENCE_MILLIS || hasUnstoredId(set, known, member);
+            if (!id.equals(set.parts().self()) && suspected && included.test(member)) {
+                MemberProbe.of(set, set.addressOf(member), operation)
+                        .filter(found -> !ids.containsValue(found.id()) && isReplacement(set, found))
                         .ifPresent(found -> {
                             set.format().checkJoining(found.host(), found.status());
-                            LogEvent.log(
-                                    LOG.atWarn(),
-                                    20_001_001,
-                                    "Member {host} has no data and will be resynced",
-                                    found.host());
+                            if (found.isFree()) {
+                                LogEvent.log(
+                                        LOG.atWarn(),
+                                        20_001_001,
+                                        "Member {host} has no data and will be resynced",
+                                        found.host());
+                            }
                             ids.put(number, found.id());
                         });
             }
         });
         return ids.equals(known.ids()) ? Optional.empty() : Optional.of(new KnownSet(known.config(), ids));
+    }
+
+    /** Whether the Raft group has another member at this host, as after an {@link InterimResync}. */
+    private static boolean hasUnstoredId(ReplicaSet set, KnownSet known, SetConfig.Member member) {
+        return set.raft().stream()
+                .flatMap(raft -> raft.members().stream())
+                .anyMatch(other -> other.address().equals(member.host())
+                        && known.member(other.id()).isEmpty());
+    }
+
+    private static boolean isReplacement(ReplicaSet set, MemberProbe found) {
+        return found.isFree()
+                || (found.isInGroupOf(set) && found.state() == MemberState.STARTUP2)
+                || found.process().equals(set.identity().process().getValue());
     }
 }

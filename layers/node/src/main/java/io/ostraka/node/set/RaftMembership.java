@@ -126,6 +126,16 @@ final class RaftMembership {
         return true;
     }
 
+    /** Adds a voter whose ID is not stored yet, unless the Raft group has it already. Runs on an interim leader. */
+    void addVoter(RaftGroup raft, UUID id, SetConfig.Member member, Operation operation) {
+        List<RaftMember> next = new ArrayList<>(raft.members());
+        if (next.stream().noneMatch(present -> present.id().equals(id))) {
+            next.add(raftMember(id, member));
+            join(member, id, raft, Optional.empty(), operation);
+            var _ = change(raft, next, /* adds= */ true, operation);
+        }
+    }
+
     /** Returns false if it has paused. A change writes to the Raft log, so it and {@code fsyncLock} wait for each other. */
     private boolean change(RaftGroup raft, List<RaftMember> next, boolean adds, Operation operation) {
         if (!raft.files().beginWrite()) {
@@ -233,7 +243,7 @@ final class RaftMembership {
             }
         }
         for (RaftMember member : present) {
-            if (!lacksVoter && known.member(member.id()).isEmpty()) {
+            if (!lacksVoter && known.member(member.id()).isEmpty() && !awaitsItsId(known, member)) {
                 List<RaftMember> remaining =
                         present.stream().filter(other -> !other.equals(member)).toList();
                 if (QuorumCheck.allows(set, present, remaining, operation)) {
@@ -246,6 +256,12 @@ final class RaftMembership {
             throw postponed;
         }
         return next;
+    }
+
+    /** Whether a member is this primary, which {@link InterimResync} has added. */
+    private boolean awaitsItsId(KnownSet known, RaftMember member) {
+        return member.id().equals(set.parts().self())
+                && known.config().member(member.address()).isPresent();
     }
 
     /** Caps the priority of a member that could not win an election or accept writes. Ratis would keep handing over to it. */

@@ -78,6 +78,7 @@ public final class ReplicaSet {
     private final SetIdentity identity;
     private final boolean hadData;
     private final StandaloneMode standalone;
+    private final InterimResync interimResync = new InterimResync(this);
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
     private volatile Consumer<Operation> recoveryCheck = _ -> {};
@@ -331,7 +332,7 @@ public final class ReplicaSet {
             throw OPERATION_FAILED.because("already out of maintenance mode");
         }
         boolean is = maintained.addAndGet(out ? 1 : -1) > 0;
-        raft.withhold(is);
+        raft.setMaintenance(is);
         group.tell();
     }
 
@@ -365,7 +366,9 @@ public final class ReplicaSet {
             return self().map(SetConfig.Member::host);
         }
         Optional<UUID> leader = raft().flatMap(RaftGroup::leader).filter(id -> !id.equals(parts.self()));
-        return leader.flatMap(id -> known().flatMap(known -> known.member(id))).map(SetConfig.Member::host);
+        return leader.flatMap(id -> known().flatMap(known -> known.member(id)))
+                .filter(SetConfig.Member::isElectable)
+                .map(SetConfig.Member::host);
     }
 
     /** {@code set/host:port,host:port}: everybody who may be asked for the primary. */
@@ -425,7 +428,7 @@ public final class ReplicaSet {
 
     /** Enters a group as a secondary, and keeps maintenance mode. */
     synchronized void joinGroup(RaftGroup raft) {
-        raft.withhold(maintained.get() > 0);
+        raft.setMaintenance(maintained.get() > 0);
         group.become(raft);
     }
 
@@ -461,6 +464,7 @@ public final class ReplicaSet {
         known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> {
             damaged.remember(known, configuredAddress(), state());
             superseded.poll(known);
+            raft().ifPresent(interimResync::poll);
         });
     }
 

@@ -430,12 +430,16 @@ public final class SetChanges {
     /** Continues an unfinished change, and resyncs members that have lost their data. Runs on the primary. */
     public void followAgain(Operation operation) {
         Optional<KnownSet> known = set.known();
-        Optional<KnownSet> replaced = known.flatMap(present -> MemberReplacement.find(set, present, operation));
+        Optional<KnownSet> replaced =
+                known.flatMap(present -> MemberReplacement.find(set, present, _ -> true, operation));
         if (known.isEmpty() || !changing.tryLock()) {
             return;
         }
         try {
-            replaced.ifPresent(next -> storeIfUnchanged(known.get(), next, operation));
+            replaced.ifPresent(next -> {
+                storeIfUnchanged(known.get(), next, operation);
+                set.group().tell(); // This primary's own ID may be among them.
+            });
             readdress(operation);
         } finally {
             changing.unlock();

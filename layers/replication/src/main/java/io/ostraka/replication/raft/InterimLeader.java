@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -13,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a successor for a leader with priority 0, which won with the longest log but cannot be primary. Ratis hands over
+ * Finds a successor for a leader that won with the longest log, but is frozen or has priority 0. Ratis hands over
  * only to the highest priority, which usually belongs to the primary that failed.
  */
 @NullMarked
-final class InterimLeader implements Runnable {
+final class InterimLeader {
     private static final Logger LOG = LoggerFactory.getLogger(InterimLeader.class);
 
     private final RaftServer.Division division;
@@ -32,9 +33,9 @@ final class InterimLeader implements Runnable {
         term = division.getInfo().getCurrentTerm();
     }
 
-    @Override
-    public void run() {
-        while (isLeader()) {
+    /** Returns when the term has ended, or when this member may be primary itself. */
+    void handOver(BooleanSupplier mayBePrimary) {
+        while (isLeader() && !mayBePrimary.getAsBoolean()) {
             LockSupport.parkNanos(intervalNanos);
             var silence = election.silence();
             var candidates = division.getRaftConf().getCurrentPeers().stream()
@@ -51,7 +52,7 @@ final class InterimLeader implements Runnable {
         }
     }
 
-    private boolean isLeader() {
+    boolean isLeader() {
         var info = division.getInfo();
         return info.isAlive() && info.isLeader() && info.getCurrentTerm() == term;
     }

@@ -21,6 +21,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
@@ -74,7 +75,9 @@ final class MemberRpc implements RaftServerRpc {
                 RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
         JointConfiguration.leaveAsCandidate(server.getDivision(group), request.getPreVote());
         // Under Ratis's own pause, a member whose timeout expires stays a candidate that never requests votes again.
-        checkElectable();
+        if (!context.candidacy().mayRequestVotes(TermIndex.valueOf(request.getCandidateLastEntry()))) {
+            throw new IOException("This member does not currently stand for election");
+        }
         if (!request.getPreVote()) {
             context.votes().note(request.getCandidateTerm(), server.getId().toString());
         }
@@ -93,9 +96,9 @@ final class MemberRpc implements RaftServerRpc {
         return RequestVoteReplyProto.parseFrom(reply);
     }
 
-    /** Whether this member requests votes, and can connect to a majority as far as it knows. */
+    /** Whether this member is not frozen, and can connect to a majority as far as it knows. */
     boolean canWinElection(RaftServer.Division division) {
-        return !context.frozen().getAsBoolean() && !voters.isIsolated(division);
+        return context.candidacy().isElectable() && !voters.isIsolated(division);
     }
 
     void probeVoters() throws IOException {
@@ -114,7 +117,7 @@ final class MemberRpc implements RaftServerRpc {
     }
 
     void checkElectable() throws IOException {
-        if (context.frozen().getAsBoolean()) {
+        if (!context.candidacy().isElectable()) {
             throw new IOException("This member is not currently electable");
         }
     }

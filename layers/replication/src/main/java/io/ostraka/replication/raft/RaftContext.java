@@ -2,17 +2,16 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** What the classes that Ratis instantiates need from their group. {@code frozen} keeps the member from standing for election. */
+/** What the classes that Ratis instantiates need from their group. */
 @NullMarked
 record RaftContext(
         RaftTransport transport,
         RaftTimes times,
         Clock clock,
         Ids ids,
-        BooleanSupplier frozen,
+        Candidacy candidacy,
         Votes votes,
         ElectionTimeout election,
         LogRetention retention,

@@ -55,6 +55,12 @@ public final class RaftControl {
         return requests.canWinElection(division);
     }
 
+    /** Whether this member leads and has applied all earlier terms, but can never be primary. */
+    public boolean leadsWithPriorityZero() {
+        var self = division.getRaftConf().getPeer(division.getId());
+        return division.getInfo().isLeaderReady() && self != null && self.getPriority() == 0;
+    }
+
     /** Whether a leader is replicating to this member, but has not yet made it part of the group. */
     public boolean isBeingAdded() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING

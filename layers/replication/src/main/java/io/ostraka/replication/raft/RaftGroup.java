@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -110,10 +109,10 @@ public final class RaftGroup implements ReplicaGroup {
     private final RaftServer server;
     private final EntryApplier applier;
     private final RaftFiles files;
+    private final Candidacy candidacy;
     private Leadership candidate;
     private volatile Thread saver;
     private volatile Leadership leadership;
-    private volatile long frozenUntil;
     private volatile boolean withheld;
     private volatile boolean duplicate;
     private volatile boolean closed;
@@ -139,8 +138,7 @@ public final class RaftGroup implements ReplicaGroup {
             votes.begin(members.get().getFirst());
         }
 
-        frozenUntil = settings.clock().nanos();
-        lastRunningNanos = frozenUntil;
+        lastRunningNanos = settings.clock().nanos();
         queue = new ProposalQueue(settings.limits());
         events = Executors.newSingleThreadExecutor(Thread.ofPlatform()
                 .daemon()
@@ -153,12 +151,13 @@ public final class RaftGroup implements ReplicaGroup {
         applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
+        candidacy = new Candidacy(settings.clock(), () -> !withheld && !duplicate && files.acceptsEntries());
         RaftContext context = new RaftContext(
                 settings.transport(),
                 settings.times(),
                 settings.clock(),
                 settings.ids(),
-                this::isFrozen,
+                candidacy,
                 votes,
                 election,
                 retention,
@@ -465,10 +464,8 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Leads once an entry of its own is applied: then everything before it is, too. */
     private void begin() {
-        boolean never =
-                members().stream().anyMatch(member -> member.id().equals(settings.self()) && member.priority() == 0);
-        if (never) {
-            Thread.startVirtualThread(new InterimLeader(division(), election, settings.times()));
+        if (!mayBePrimary(division())) {
+            leadAsInterim(division());
             return;
         }
         Leadership next = new Leadership(incarnation, info().getCurrentTerm());
@@ -503,6 +500,25 @@ public final class RaftGroup implements ReplicaGroup {
             }
         });
         batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)), 0);
+    }
+
+    private boolean mayBePrimary(RaftServer.Division division) {
+        var configuration = division.getRaftConf();
+        RaftPeer self = configuration.getPeer(peerId);
+        boolean onlyVoter = configuration.getAllPeers().size() == 1;
+        return (self == null || self.getPriority() > 0) && (onlyVoter || !candidacy.isFrozen());
+    }
+
+    private void leadAsInterim(RaftServer.Division division) {
+        InterimLeader interim = new InterimLeader(division, election, settings.times());
+        Thread.startVirtualThread(() -> {
+            interim.handOver(() -> mayBePrimary(division));
+            onEvents(() -> {
+                if (interim.isLeader()) {
+                    begin();
+                }
+            });
+        });
     }
 
     private void endLeadership() {
@@ -615,9 +631,14 @@ public final class RaftGroup implements ReplicaGroup {
         return client.transferLeadership(to, timeoutMillis);
     }
 
-    /** Has this member not ask for votes for so long; with 0 it may again at once. */
+    /** Keeps this member from becoming primary for a time. 0 ends the freeze. */
     public void freeze(long millis) {
-        frozenUntil = settings.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+        candidacy.freeze(millis);
+    }
+
+    /** Freezes this member while it is in maintenance mode. */
+    public void setMaintenance(boolean on) {
+        candidacy.setMaintenance(on);
     }
 
     /** Has this member not ask for votes until it is told otherwise. */
@@ -625,12 +646,9 @@ public final class RaftGroup implements ReplicaGroup {
         withheld = is;
     }
 
-    /** Whether this member asks for no votes at the moment. */
+    /** Whether this member currently declines to become primary. */
     public boolean isFrozen() {
-        return withheld
-                || duplicate
-                || !files.acceptsEntries()
-                || frozenUntil - settings.clock().nanos() > 0;
+        return !candidacy.isElectable();
     }
 
     /** A duplicate, whose original is running too, does not stand for election. */

@@ -141,7 +141,9 @@ final class RaftRequestHandler {
                 return granted.get();
             }
         }
-        return canWinElection(division) ? server.requestVote(request) : UnelectableVoter.vote(division, request);
+        return canWinElection(division)
+                ? server.requestVote(request)
+                : UnelectableVoter.vote(division, request, context.candidacy());
     }
 
     boolean canWinElection(RaftServer.Division division) {

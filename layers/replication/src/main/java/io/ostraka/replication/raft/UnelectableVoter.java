@@ -18,17 +18,28 @@ final class UnelectableVoter {
     private UnelectableVoter() {}
 
     /** Votes without regard to priority, and abstains by throwing. Except in a pre-vote, the caller must block appends. */
-    static RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request)
-            throws IOException {
+    static RequestVoteReplyProto vote(
+            RaftServer.Division division, RequestVoteRequestProto request, Candidacy candidacy) throws IOException {
         RaftServer server = division.getRaftServer();
         int candidate =
                 priority(division, RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
-        if (division.getInfo().isLeader() || candidate < 0 || candidate >= priority(division, division.getId())) {
+        if (division.getInfo().isLeader()) {
+            // A leader's log can still grow. It votes again once the request has ended its term.
+            RequestVoteReplyProto reply = server.requestVote(request);
+            if (reply.getServerReply().getSuccess() || division.getInfo().isLeader()) {
+                return reply;
+            }
+        }
+        TermIndex last = TermIndex.valueOf(request.getCandidateLastEntry());
+        TermIndex own = RatisInternals.lastEntry(division);
+        if (candidate > 0 && own != null && own.compareTo(last) > 0) {
+            candidacy.recordMissed(own);
+        }
+        if (candidate < 0 || candidate >= priority(division, division.getId())) {
             return server.requestVote(request);
         }
         var adjusted = request.toBuilder();
-        TermIndex last = TermIndex.valueOf(request.getCandidateLastEntry());
-        if (last.equals(RatisInternals.lastEntry(division))) {
+        if (last.equals(own)) {
             // Ratis compares priorities only if the logs are equal.
             adjusted.getCandidateLastEntryBuilder().setIndex(last.getIndex() + 1);
         }

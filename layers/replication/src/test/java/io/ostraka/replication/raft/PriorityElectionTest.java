@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,42 @@ class PriorityElectionTest extends RaftFixture {
         second.group.freeze(600_000);
         first.stop();
         write(leader(List.of(third)), "after");
+    }
+
+    @Test
+    void aLaggingMemberCatchesUpFromAFrozenOne() throws Exception {
+        second.group.freeze(600_000);
+        AtomicBoolean wasPrimary = new AtomicBoolean();
+        second.group.watch(() -> second.group.leadership().ifPresent(_ -> wasPrimary.set(true)));
+        failLeaderWhileThirdLags();
+        write(leader(List.of(third)), "after");
+        assertThat(third.state.texts()).containsSubsequence("missed", "after");
+        assertThat(wasPrimary).isFalse();
+    }
+
+    @Test
+    void anInterimLeaderBecomesPrimaryAfterItsMaintenance() throws Exception {
+        second.group.setMaintenance(true);
+        AtomicBoolean handingOver = new AtomicBoolean();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.ELECT) {
+                handingOver.set(true);
+                throw new IOException("lost");
+            }
+            return request;
+        };
+        failLeaderWhileThirdLags();
+        until(handingOver::get);
+        assertThat(second.group.leadership()).isEmpty();
+        second.group.setMaintenance(false);
+        write(leader(List.of(second)), "after");
+    }
+
+    private void failLeaderWhileThirdLags() throws Exception {
+        third.stop();
+        write(first, "missed");
+        first.stop();
+        third.reopen();
     }
 
     @Test

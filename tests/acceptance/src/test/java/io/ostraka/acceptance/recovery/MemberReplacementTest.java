@@ -101,6 +101,41 @@ class MemberReplacementTest {
 
     @Test
     @Tag("long")
+    void theOnlyElectableMemberIsResyncedWhenEmptiedOrDamaged() throws IOException {
+        List<Node> nodes = start(3);
+        nodes.getFirst().close();
+        List<Node> passives = nodes.subList(1, 3);
+        Awaiting.await(() -> passives.stream()
+                .anyMatch(node -> node.process()
+                        .member()
+                        .set()
+                        .raft()
+                        .orElseThrow()
+                        .control()
+                        .leadsWithPriorityZero()));
+        passives.forEach(node -> assertThat(node.admin().run("{hello: 1}")).doesNotContainKey("primary"));
+
+        Directories.delete(nodes.getFirst().directory());
+        Node emptied = members.restart(nodes.getFirst());
+        awaitReplacedPrimary(emptied);
+        data(emptied.client()).withWriteConcern(WriteConcern.W3).insertMany(documents(100, 110, 10));
+
+        Awaiting.await(() -> Files.exists(emptied.directory().resolve("ostraka.hosts")));
+        emptied.close();
+        Files.writeString(emptied.directory().resolve("db/CURRENT"), "damaged");
+        Node damaged = members.restart(emptied);
+        awaitReplacedPrimary(damaged);
+        assertThat(data(damaged.client()).countDocuments()).isEqualTo(110);
+    }
+
+    private static void awaitReplacedPrimary(Node node) {
+        ReplicaSets.awaitPrimary(node.client());
+        var group = node.process().member().set().raft().orElseThrow();
+        Awaiting.await(() -> group.isSettled() && group.members().size() == 3);
+    }
+
+    @Test
+    @Tag("long")
     void aMemberThatFailsToRestoreItsCheckpointIsResynced() throws IOException {
         List<Node> nodes = start(3);
         Node damaged = nodes.getLast();

@@ -377,9 +377,8 @@ class ReplicaSetTest {
         }
     }
 
-    /** The primary goes while the only one with the newest log asks for no votes. */
     @Test
-    void aFrozenMemberThatAloneCanLeadDoesSoAfterwards() {
+    void aLaggingMemberBecomesPrimaryWithTheWritesOfAFrozenOne() {
         try (Members members = new Members(folder, 3)) {
             members.initiate(0, 1, 2);
             int primary = members.primary();
@@ -389,12 +388,12 @@ class ReplicaSetTest {
             try (MongoClient client = members.direct(primary);
                     MongoClient frozen = members.direct(newest)) {
                 things(client).withWriteConcern(WriteConcern.MAJORITY).insertOne(new Document("_id", 1));
-                frozen.getDatabase("admin").runCommand(new Document("replSetFreeze", 3));
+                frozen.getDatabase("admin").runCommand(new Document("replSetFreeze", 600));
             }
             members.stop(primary);
             members.restart(behind);
-            Awaiting.await(() -> members.process(newest).member().isLeader());
-            try (MongoClient client = members.direct(newest)) {
+            Awaiting.await(() -> members.process(behind).member().isLeader());
+            try (MongoClient client = members.direct(behind)) {
                 assertThat(things(client).countDocuments()).isEqualTo(1);
             }
         }

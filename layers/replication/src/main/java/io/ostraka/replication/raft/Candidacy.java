@@ -1,0 +1,53 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.time.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this member stands for election. Members catch up only from a leader, so a frozen member that is ahead of
+ * an electable candidate stands as an {@link InterimLeader}. Thread-safe.
+ */
+@NullMarked
+final class Candidacy {
+    private final Clock clock;
+    private final BooleanSupplier canLead;
+    private volatile long frozenUntil;
+    private volatile boolean maintenance;
+    private volatile @Nullable TermIndex missedEntry;
+
+    Candidacy(Clock clock, BooleanSupplier canLead) {
+        this.clock = clock;
+        this.canLead = canLead;
+        frozenUntil = clock.nanos();
+    }
+
+    void freeze(long millis) {
+        frozenUntil = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    void setMaintenance(boolean on) {
+        maintenance = on;
+    }
+
+    /** Whether a freeze, a step-down or maintenance mode forbids becoming primary. */
+    boolean isFrozen() {
+        return maintenance || frozenUntil - clock.nanos() > 0;
+    }
+
+    boolean isElectable() {
+        return !isFrozen() && canLead.getAsBoolean();
+    }
+
+    /** Records that an electable candidate lacks this member's last entry. The record expires with the next entry. */
+    void recordMissed(TermIndex lastEntry) {
+        missedEntry = lastEntry;
+    }
+
+    boolean mayRequestVotes(TermIndex lastEntry) {
+        return (!isFrozen() || lastEntry.equals(missedEntry)) && canLead.getAsBoolean();
+    }
+}
