@@ -7,6 +7,7 @@ import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.analyzer.SampleStore;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
+import io.ostraka.query.analysis.LeadingFilter;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
@@ -39,6 +40,7 @@ final class MemberAnalyzer {
     /** Creates the sampler of a member's clients. It sends to the primary, so that reads on secondaries count too. */
     static QueryAnalyzer sampler(Member member, ClusterClient client, String address) {
         return new QueryAnalyzer(
+                LeadingFilter::of,
                 () -> member.rules().all().analyzers(),
                 (batch, operation) -> {
                     boolean dropped = member.views()

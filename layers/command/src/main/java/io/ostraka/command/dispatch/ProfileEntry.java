@@ -7,8 +7,12 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.User;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.bson.BsonDateTime;
 import org.bson.BsonType;
 
@@ -44,6 +48,47 @@ record ProfileEntry(
                         .map(count -> count.value().asNumber().longValue())
                         .orElse(0L))
                 : Optional.empty();
+    }
+
+    /** Returns an entry for each collection that a successful {@code bulkWrite} wrote, with only its statements. */
+    List<ProfileEntry> splitBulkWrite(Predicate<String> wantsDatabase) {
+        List<String> names = fields.requiredDocuments("nsInfo").stream()
+                .map(info -> info.get("ns").asString().getValue())
+                .toList();
+        Map<String, List<RawDocument>> statements = new LinkedHashMap<>();
+        for (RawDocument statement : fields.requiredDocuments("ops")) {
+            RawCursor field = statement.cursor();
+            String name = field.next() ? names.get(field.value().asNumber().intValue()) : "";
+            if (wantsDatabase.test(databaseOf(name))) {
+                RawBuilder renumbered = new RawBuilder().put(field.name(), 0);
+                while (field.next()) {
+                    if (!field.name().equals("document")) {
+                        renumbered.element(field);
+                    }
+                }
+                statements.computeIfAbsent(name, _ -> new ArrayList<>()).add(renumbered.build());
+            }
+        }
+        return statements.entrySet().stream()
+                .map(part -> bulkWritePart(part.getKey(), part.getValue()))
+                .toList();
+    }
+
+    private ProfileEntry bulkWritePart(String name, List<RawDocument> statements) {
+        Fields part = new Fields(
+                "bulkWrite",
+                operation.database(),
+                new RawBuilder().put("bulkWrite", 1).build(),
+                Map.of(
+                        "ops",
+                        statements,
+                        "nsInfo",
+                        List.of(new RawBuilder().put("ns", name).build())));
+        return new ProfileEntry(operation, name, part, Optional.empty(), error, tookNanos, wallMillis);
+    }
+
+    static String databaseOf(String namespace) {
+        return namespace.substring(0, Math.max(0, namespace.indexOf('.')));
     }
 
     Optional<String> appName() {
@@ -103,7 +148,7 @@ record ProfileEntry(
         return about.indexOf('.') < 0 ? operation.database() + ".$cmd" : about;
     }
 
-    /** A single update or delete is shown by itself, as in MongoDB. */
+    /** A single update or delete is shown by itself, as in MongoDB, unless that would lose its filter or variables. */
     private void command(RawBuilder entry) {
         String statements = switch (operation.command()) {
             case "update" -> "updates";
@@ -111,7 +156,10 @@ record ProfileEntry(
             default -> "";
         };
         Optional<List<RawDocument>> several = statements.isEmpty() ? Optional.empty() : fields.documents(statements);
-        boolean one = several.isPresent() && several.get().size() == 1;
+        boolean one = several.isPresent()
+                && several.get().size() == 1
+                && several.get().getFirst().size() <= COMMAND_BYTES
+                && operation.request().find("let") == null;
         LoggedCommand logged = one ? new LoggedCommand(several.get().getFirst(), 0) : shortened(COMMAND_BYTES);
         if (logged.omittedStatements() > 0) {
             entry.put("omittedStatements", logged.omittedStatements());

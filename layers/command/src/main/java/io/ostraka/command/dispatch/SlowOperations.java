@@ -111,21 +111,40 @@ public final class SlowOperations {
         if (command.equals("hello") || command.equals("isMaster") || command.startsWith("_ostraka")) {
             return;
         }
-        ProfileSettings settings = profiled.isEmpty() && standard.equals(ProfileSettings.OFF)
-                ? ProfileSettings.OFF
-                : of(operation.database());
-        boolean slow = settings.filter().isPresent()
-                ? settings.filter().get().test().test(ended.toRaw())
-                : ended.millis() >= thresholdMillis && isInSample();
+        boolean unprofiled = profiled.isEmpty() && standard.equals(ProfileSettings.OFF);
+        ProfileSettings settings = unprofiled ? ProfileSettings.OFF : of(operation.database());
+        boolean slow = isSlow(ended, settings);
         if (slow || settings.level() == 2) {
             log(ended);
         }
+        addToProfile(operation.database(), ended, settings, slow);
+        if (!unprofiled && command.equals("bulkWrite") && ended.reply().isPresent()) {
+            profileBulkWrite(ended);
+        }
+    }
+
+    /** A {@code bulkWrite} runs on admin, but belongs in the profiles of the databases that it writes. */
+    private void profileBulkWrite(ProfileEntry ended) {
+        for (ProfileEntry part : ended.splitBulkWrite(name -> !name.equals("admin") && of(name).level() > 0)) {
+            String database = ProfileEntry.databaseOf(part.namespace());
+            ProfileSettings settings = of(database);
+            addToProfile(database, part, settings, isSlow(part, settings));
+        }
+    }
+
+    private boolean isSlow(ProfileEntry ended, ProfileSettings settings) {
+        return settings.filter().isPresent()
+                ? settings.filter().get().test().test(ended.toRaw())
+                : ended.millis() >= thresholdMillis && isInSample();
+    }
+
+    private void addToProfile(String database, ProfileEntry ended, ProfileSettings settings, boolean slow) {
         // At level 2 a filter still chooses what is kept.
         boolean kept = settings.level() == 1 && slow
                 || settings.level() == 2 && (slow || settings.filter().isEmpty());
         // Requests forwarded by a router are profiled; other internal requests are not.
-        if (kept && !operation.command().startsWith("_")) {
-            store.ifPresent(place -> place.add(operation.database(), ended.toRaw()));
+        if (kept && !ended.operation().command().startsWith("_")) {
+            store.ifPresent(place -> place.add(database, ended.toRaw()));
         }
     }
 
@@ -139,10 +158,16 @@ public final class SlowOperations {
         }
         Operation operation = ended.operation();
         LoggedCommand command = ended.shortened(SHOWN_BYTES);
+        // A command that is too long to show does not name its collection.
+        String namespace = command.body().size() > SHOWN_BYTES
+                        && ended.namespace().contains(".")
+                        && ended.namespace().length() < SHOWN_BYTES
+                ? ended.namespace()
+                : operation.database() + ".$cmd";
         LoggingEventBuilder line = LOG.atInfo()
                 .addKeyValue("id", 51803)
                 .addKeyValue("type", "command")
-                .addKeyValue("ns", operation.database() + ".$cmd")
+                .addKeyValue("ns", namespace)
                 .addKeyValue("command", shown(operation, command.body()))
                 .addKeyValue("remote", operation.client().remote())
                 .addKeyValue("durationMillis", ended.millis());

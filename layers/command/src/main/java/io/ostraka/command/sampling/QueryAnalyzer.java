@@ -25,6 +25,12 @@ import org.slf4j.LoggerFactory;
 /** Samples the queries that clients send to this process, and hands them to a sink once a second. Thread-safe. */
 @NullMarked
 public final class QueryAnalyzer implements CommandObserver {
+    /** Finds the filter by which a pipeline is routed, given the names of its {@code let} variables. */
+    @FunctionalInterface
+    public interface PipelineFilter {
+        BsonDocument of(List<RawDocument> pipeline, Set<String> variables);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(QueryAnalyzer.class);
     private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct");
     private static final Set<String> WRITES = Set.of("update", "delete", "findAndModify", "bulkWrite");
@@ -32,6 +38,7 @@ public final class QueryAnalyzer implements CommandObserver {
             Set.of("$changeStream", "$collStats", "$indexStats", "$planCacheStats");
     private static final long FLUSH_TIMEOUT_MILLIS = 10_000;
 
+    private final PipelineFilter pipelineFilter;
     private final Supplier<AnalyzerSettings> settings;
     private final BiFunction<SampleBatch, Operation, RawDocument> sink;
     private final Clock clock;
@@ -49,10 +56,12 @@ public final class QueryAnalyzer implements CommandObserver {
      * @param id distinguishes this process from the deployment's others
      */
     public QueryAnalyzer(
+            PipelineFilter pipelineFilter,
             Supplier<AnalyzerSettings> settings,
             BiFunction<SampleBatch, Operation, RawDocument> sink,
             Clock clock,
             long id) {
+        this.pipelineFilter = pipelineFilter;
         this.settings = settings;
         this.sink = sink;
         this.clock = clock;
@@ -91,7 +100,7 @@ public final class QueryAnalyzer implements CommandObserver {
                         .forEach(statement ->
                                 window.offer(command, () -> SampledCommands.statement(command, statement, fields)));
             case "findAndModify" -> window.offer(command, () -> SampledCommands.findAndModify(fields));
-            default -> window.offer(command, () -> SampledCommands.read(command, fields));
+            default -> window.offer(command, () -> SampledCommands.read(command, fields, pipelineFilter));
         }
     }
 
@@ -104,12 +113,13 @@ public final class QueryAnalyzer implements CommandObserver {
 
     private void sampleJoins(AnalyzerSettings current, String namespace, Fields fields) {
         int nameStart = namespace.indexOf('.') + 1;
-        SampledJoins joins = new SampledJoins((collection, sample) -> {
-            SampleWindow window = window(current, namespace.substring(0, nameStart) + collection);
-            if (window != null) {
-                window.offer("aggregate", sample);
-            }
-        });
+        SampledJoins joins = new SampledJoins(
+                pipelineFilter, SampledCommands.document(fields, "collation"), (collection, sample) -> {
+                    SampleWindow window = window(current, namespace.substring(0, nameStart) + collection);
+                    if (window != null) {
+                        window.offer("aggregate", sample);
+                    }
+                });
         joins.offer(namespace.substring(nameStart), fields.requiredDocuments("pipeline"));
     }
 

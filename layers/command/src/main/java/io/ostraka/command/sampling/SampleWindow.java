@@ -18,10 +18,10 @@ final class SampleWindow {
     private static final int MAX_BYTES = 512 << 10;
 
     private final AnalyzerSettings.Entry settings;
-    private final int capacity;
     private final AtomicLong seen = new AtomicLong();
     private final List<RawDocument> samples = new ArrayList<>();
     private volatile long seed;
+    private volatile int capacity;
     private int bytes;
 
     SampleWindow(AnalyzerSettings.Entry settings, long seed) {
@@ -48,7 +48,7 @@ final class SampleWindow {
     }
 
     private synchronized void keep(int slot, RawDocument sample) {
-        if (bytes + sample.size() > MAX_BYTES) {
+        if (slot >= capacity || sample.size() > MAX_BYTES) {
             return;
         }
         bytes += sample.size();
@@ -56,6 +56,11 @@ final class SampleWindow {
             samples.add(Math.min(slot, samples.size()), sample);
         } else {
             bytes -= samples.set(slot, sample).size();
+        }
+        // The order is random, so this shrinks the sample evenly. Rejecting the newcomer would favor short queries.
+        while (bytes > MAX_BYTES) {
+            bytes -= samples.removeLast().size();
+            capacity = samples.size();
         }
     }
 
@@ -67,6 +72,7 @@ final class SampleWindow {
         seed += count;
         samples.clear();
         bytes = 0;
+        capacity = (int) Math.ceil(settings.samplesPerSecond());
         return batch;
     }
 }

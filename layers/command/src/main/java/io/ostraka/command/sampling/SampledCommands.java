@@ -4,13 +4,10 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Builds the {@code cmd} of a sampled query, in MongoDB's form and without session or transaction fields. */
@@ -18,9 +15,11 @@ import org.jspecify.annotations.NullMarked;
 final class SampledCommands {
     private SampledCommands() {}
 
-    static RawDocument read(String name, Fields fields) {
+    static RawDocument read(String name, Fields fields, QueryAnalyzer.PipelineFilter pipelineFilter) {
         RawDocument filter = name.equals("aggregate")
-                ? leadingMatch(fields.requiredDocuments("pipeline"))
+                ? RawDocument.of(pipelineFilter.of(
+                        fields.requiredDocuments("pipeline"),
+                        document(fields, "let").toBson().keySet()))
                 : document(fields, name.equals("find") ? "filter" : "query");
         return copy(
                         new RawBuilder().put("filter", filter).put("collation", document(fields, "collation")),
@@ -76,22 +75,7 @@ final class SampledCommands {
                 .build();
     }
 
-    private static RawDocument leadingMatch(List<RawDocument> pipeline) {
-        List<BsonValue> filters = pipeline.stream()
-                .dropWhile(stage -> "$sort".equals(stage.firstName()))
-                .map(stage -> stage.get("$match"))
-                .takeWhile(BsonDocument.class::isInstance)
-                .toList();
-        if (filters.isEmpty()) {
-            return RawDocument.EMPTY;
-        }
-        return RawDocument.of(
-                filters.size() == 1
-                        ? filters.getFirst().asDocument()
-                        : new BsonDocument("$and", new BsonArray(filters)));
-    }
-
-    private static RawDocument document(Fields fields, String name) {
+    static RawDocument document(Fields fields, String name) {
         RawCursor field = fields.body().find(name);
         return field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
     }

@@ -18,12 +18,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SampledJoins {
     private static final Set<String> STAGES = Set.of("$lookup", "$graphLookup", "$unionWith", "$facet");
-    private static final Set<String> KEPT_FIELDS = Set.of("from", "coll", "foreignField", "connectToField");
+    private static final Set<String> KEPT_FIELDS =
+            Set.of("from", "coll", "foreignField", "connectToField", "restrictSearchWithMatch");
 
+    private final QueryAnalyzer.PipelineFilter pipelineFilter;
+    private final RawDocument collation;
     private final BiConsumer<String, Supplier<RawDocument>> sink;
 
     /** The sink receives the name of each joined collection, and the {@code cmd} of its sample. */
-    SampledJoins(BiConsumer<String, Supplier<RawDocument>> sink) {
+    SampledJoins(
+            QueryAnalyzer.PipelineFilter pipelineFilter,
+            RawDocument collation,
+            BiConsumer<String, Supplier<RawDocument>> sink) {
+        this.pipelineFilter = pipelineFilter;
+        this.collation = collation;
         this.sink = sink;
     }
 
@@ -56,15 +64,15 @@ final class SampledJoins {
                 : List.of();
     }
 
-    private static RawDocument sample(String source, String name, BsonDocument spec) {
+    private RawDocument sample(String source, String name, BsonDocument spec) {
         BsonDocument conditions = spec.clone();
         conditions.keySet().retainAll(KEPT_FIELDS);
-        conditions.put(
-                "pipeline",
-                new BsonArray(stages(spec, "pipeline").stream()
-                        .takeWhile(stage -> stage.containsKey("$match"))
-                        .toList()));
+        BsonDocument filter = pipelineFilter.of(
+                stages(spec, "pipeline").stream().map(RawDocument::of).toList(),
+                spec.get("let") instanceof BsonDocument let ? let.keySet() : Set.of());
+        conditions.put("pipeline", new BsonArray(List.of(new BsonDocument("$match", filter))));
         BsonDocument join = new BsonDocument("aggregate", new BsonString(source))
+                .append("collation", collation.toBson())
                 .append("pipeline", new BsonArray(List.of(new BsonDocument(name, conditions))));
         return RawDocument.of(new BsonDocument("filter", new BsonDocument())
                 .append("collation", new BsonDocument())

@@ -32,6 +32,20 @@ class SampleWindowTest {
     }
 
     @Test
+    void largeQueriesKeepTheirShare() {
+        RawDocument large = new RawBuilder().put("u", "x".repeat(60_000)).build();
+        double percent = 0;
+        for (int second = 0; second < 100; second++) {
+            IntStream.range(0, 200).forEach(i -> window.offer("update", () -> i % 5 == 0 ? RawDocument.EMPTY : large));
+            percent += window.drain(0).samples().stream()
+                    .mapToInt(sample -> sample.size() > large.size() ? 1 : 0)
+                    .average()
+                    .orElseThrow();
+        }
+        assertThat(percent).isBetween(70.0, 90.0);
+    }
+
+    @Test
     void largeQueriesAreBoundedInBytes() {
         RawDocument large = new RawBuilder().put("filter", "x".repeat(100_000)).build();
         IntStream.range(0, 50).forEach(_ -> window.offer("find", () -> large));

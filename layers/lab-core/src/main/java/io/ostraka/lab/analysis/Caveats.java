@@ -41,6 +41,10 @@ final class Caveats {
             notes.add(
                     "The collection has views, and sampled queries can omit their reads. If the application uses them, pass a log with --queries.");
         }
+        if (data.indirectUses().contains(Dataset.IndirectUse.UNSAMPLED_JOIN)) {
+            notes.add(
+                    "MongoDB's sampled queries can omit the reads of $lookup, $graphLookup and $unionWith. If the application joins this collection, pass a log with --queries.");
+        }
         if (data.indirectUses().contains(Dataset.IndirectUse.INCOMPLETELY_LOGGED)) {
             notes.add(
                     "Many operations were logged without their filters, and they may need another key. Queries sampled with configureQueryAnalyzer would settle this.");

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,7 +43,10 @@ final class CollectionWorkload {
     }
 
     void add(LogReader.Statement statement) {
-        if (statement.isInsert()) {
+        if (statement.isInsert() && isUncounted(statement)) {
+            unknownBatchSizes |= statement.documents().isEmpty();
+            inserts += Math.max(1, statement.documents().size());
+        } else if (statement.isInsert()) {
             unknownBatchSizes |= statement.entry().isString("command")
                     && statement.body().isString("insert")
                     && !statement.entry().containsKey("ninserted")
@@ -61,6 +65,15 @@ final class CollectionWorkload {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());
             }
         }
+    }
+
+    /** MongoDB's mongos logs {@code ninserted: 0} for an unacknowledged insert. */
+    private static boolean isUncounted(LogReader.Statement insert) {
+        return insert.entry().get("ninserted") instanceof BsonNumber count
+                && count.longValue() == 0
+                && insert.command().get("writeConcern") instanceof BsonDocument concern
+                && concern.get("w") instanceof BsonNumber w
+                && w.intValue() == 0;
     }
 
     void add(JoinParser.ForeignRead read, double weight) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
@@ -103,12 +104,17 @@ public final class LogReader {
     private final PendingWrites pendingWrites = new PendingWrites();
     private final IndirectUses indirectUses = new IndirectUses();
     private boolean sampled;
+    private boolean sampledByMongoDb;
     private boolean profiledWithoutSession;
     private boolean partialTransactions;
     private boolean extrapolated;
     private long records;
     private long statements;
     private long unattributed;
+
+    /** A truncated pipeline may join any collection. */
+    private long truncatedPipelines;
+
     private BsonDocument attributes = new BsonDocument();
     private boolean repeated;
 
@@ -141,6 +147,7 @@ public final class LogReader {
         shownLeft = 0;
         writingConnection = "";
         sampled |= record.containsKey("cmdName");
+        sampledByMongoDb |= record.containsKey("cmdName") && !record.containsKey("weight");
         if (record.isString("msg")) {
             if (text(record, "msg").equals("Slow query")) {
                 addLogEntry(record);
@@ -164,7 +171,7 @@ public final class LogReader {
     private void addLogEntry(BsonDocument entry) {
         BsonDocument operation = entry.getDocument("attr");
         String type = typeOf(operation, "type");
-        if (isStatement(type)) {
+        if (isStatement(type) || type.equals("insert")) {
             writingConnection = text(entry, "ctx");
             if (loggedStatements.size() < MAX_CONNECTIONS) {
                 loggedStatements.add(text(entry, "ctx"));
@@ -188,7 +195,9 @@ public final class LogReader {
                 && (command.isNumber("update") || command.isNumber("delete"))) {
             return command.isNumber("update") ? "update" : "remove";
         }
-        return text(operation, field);
+        boolean bulkInsert = (operation.get("command") instanceof BsonDocument command && command.isNumber("insert"))
+                || (text(operation, field).equals("bulkWrite") && operation.containsKey("ninserted"));
+        return bulkInsert ? "insert" : text(operation, field);
     }
 
     private static boolean isStatement(String type) {
@@ -203,7 +212,7 @@ public final class LogReader {
         BsonValue logged = operation.get("command", new BsonDocument());
         // Ostraka logs the command as a string, and only its name and size if it cannot be shortened.
         if (logged instanceof BsonString string && !string.getValue().startsWith("{")) {
-            unattributed += DATA_COMMANDS.stream().anyMatch(string.getValue()::startsWith) ? 1 : 0;
+            addOversized(string.getValue().split(" ", 2)[0], text(operation, "ns"));
             return;
         }
         BsonDocument command =
@@ -225,6 +234,8 @@ public final class LogReader {
 
         if (command.containsKey("$truncated")) {
             addStatement(type, namespace, command, command, true);
+        } else if (command.isNumber("insert")) {
+            addStatement("insert", namespace, command, command, truncated);
         } else if (isStatement(type) && (command.containsKey("q") || command.containsKey("filter"))) {
             profiledWithoutSession |= operation.containsKey("op") && !command.containsKey("lsid");
             addStatement(type.equals("update") ? "update" : "delete", namespace, command, command, truncated);
@@ -236,8 +247,20 @@ public final class LogReader {
         }
     }
 
+    private void addOversized(String name, String namespace) {
+        if (!DATA_COMMANDS.contains(name)) {
+            return;
+        }
+        if (!namespace.contains(".") || namespace.endsWith(".$cmd")) {
+            unattributed++;
+        } else {
+            addCommand(name, namespace, new BsonDocument(), true);
+        }
+    }
+
     private void addCommand(String name, String loggedNamespace, BsonDocument command, boolean truncated) {
-        if (new BsonString(Operation.ANALYSIS_COMMENT).equals(command.get("comment"))) {
+        if (new BsonString(Operation.ANALYSIS_COMMENT).equals(command.get("comment"))
+                || BsonBoolean.TRUE.equals(command.get("explain"))) {
             return;
         }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
@@ -254,6 +277,9 @@ public final class LogReader {
     }
 
     private void addBulkWrite(BsonDocument command, boolean truncated) {
+        if (truncated && repeated) {
+            return;
+        }
         if (!command.containsKey("ops") && !repeated) {
             unattributed++;
             partialTransactions |= command.containsKey("autocommit");
@@ -288,6 +314,7 @@ public final class LogReader {
                 1 + omitted);
         partialTransactions |= truncated && !repeated && !parsed.isInsert() && command.containsKey("autocommit");
         statements++;
+        truncatedPipelines += truncated && name.equals("aggregate") ? 1 : 0;
         sink.accept(parsed);
         if (!writingConnection.isEmpty()) {
             pendingWrites.add(writingConnection, parsed);
@@ -317,8 +344,11 @@ public final class LogReader {
         if (sampled && views.anyOn(namespace.collection())) {
             uses.add(IndirectUse.UNSAMPLED_VIEW);
         }
+        if (sampledByMongoDb) {
+            uses.add(IndirectUse.UNSAMPLED_JOIN);
+        }
         if (workload.incomplete() > MAX_INCOMPLETE_SHARE * workload.total()
-                || unattributed > MAX_INCOMPLETE_SHARE * statements) {
+                || unattributed + truncatedPipelines > MAX_INCOMPLETE_SHARE * statements) {
             uses.add(IndirectUse.INCOMPLETELY_LOGGED);
         }
         return uses;

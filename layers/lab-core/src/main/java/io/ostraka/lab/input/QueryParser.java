@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
 import io.ostraka.query.analysis.AssignedPaths;
+import io.ostraka.query.analysis.LeadingFilter;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
@@ -34,8 +35,13 @@ import org.jspecify.annotations.NullMarked;
 /** Reduces a read command or a write statement to a {@link Query}. */
 @NullMarked
 final class QueryParser {
-    private static final Set<String> METADATA_STAGES =
-            Set.of("$changeStream", "$collStats", "$indexStats", "$planCacheStats", "$listSearchIndexes");
+    private static final Set<String> METADATA_STAGES = Set.of(
+            "$changeStream",
+            "$_internalChangeStreamOplogMatch",
+            "$collStats",
+            "$indexStats",
+            "$planCacheStats",
+            "$listSearchIndexes");
 
     private QueryParser() {}
 
@@ -63,10 +69,16 @@ final class QueryParser {
             if (!stages.isEmpty() && METADATA_STAGES.contains(stages.getFirst().firstName())) {
                 return Optional.empty();
             }
-            Pipeline.Pushdown start = supportedPrefix(stages, variables).pushdown();
-            filter = start.filter();
+            Pipeline prefix = supportedPrefix(stages, variables);
+            Pipeline.Pushdown start = prefix.pushdown();
+            // MongoDB's shards log $geoNear in an internal form.
+            filter = prefix.stages().isEmpty()
+                    ? FilterParser.parse(LeadingFilter.of(stages, let.keySet()), variables)
+                    : start.filter();
             source = FilterPrinter.print(filter);
             sort = start.sort().toDocument().toBson();
+        } else if (name.equals("aggregate") && isOplogFilter(source)) {
+            return Optional.empty();
         } else {
             // JavaScript cannot narrow the set of shards, and the filter parser rejects it.
             BsonDocument routable = source.clone();
@@ -90,6 +102,12 @@ final class QueryParser {
                 write ? writeFlags(statement) : readFlags(command),
                 assignments(first(statement, "u", "updateMods", "update")),
                 Optional.empty()));
+    }
+
+    /** MongoDB samples a change stream as an aggregation with its filter on the oplog. */
+    private static boolean isOplogFilter(BsonDocument filter) {
+        return filter.get("$and") instanceof BsonArray parts
+                && parts.stream().anyMatch(part -> part.asDocument().containsKey("fromMigrate"));
     }
 
     static Optional<RawDocument> collation(BsonDocument statement) {

@@ -44,6 +44,8 @@ public record Dataset(
         DISTINCT_IN_TRANSACTION,
         /** It has a view, whose reads the query analyzer's samples can lack. */
         UNSAMPLED_VIEW,
+        /** Its queries are MongoDB's samples, which can lack the joins that read it. */
+        UNSAMPLED_JOIN,
         /** Many operations that use it, or may use it, were logged without their filters. */
         INCOMPLETELY_LOGGED
     }

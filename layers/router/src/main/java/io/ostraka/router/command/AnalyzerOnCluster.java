@@ -13,6 +13,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.analysis.KeySummary;
+import io.ostraka.query.analysis.LeadingFilter;
 import io.ostraka.query.analysis.ShardKeyAnalyzer;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -50,6 +51,7 @@ public final class AnalyzerOnCluster {
     /** Creates the sampler of this router's clients. */
     public QueryAnalyzer sampler(String address) {
         return new QueryAnalyzer(
+                LeadingFilter::of,
                 settings::analyzers,
                 (batch, operation) ->
                         services.config().run("admin", batch.toCommand(isDropped(batch, operation)), false, operation),

@@ -1,6 +1,8 @@
 package io.ostraka.router.target;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.analysis.LeadingFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,10 +89,12 @@ public final class JoinFilters {
             fields.add(field.getValue());
         }
         BsonDocument constants = new BsonDocument();
-        stagesOf(spec).stream()
-                .map(BsonValue::asDocument)
-                .takeWhile(each -> each.isDocument("$match"))
-                .forEach(match -> split(match.getDocument("$match"), constants, fields));
+        List<RawDocument> pipeline = stagesOf(spec).stream()
+                .map(each -> RawDocument.of(each.asDocument()))
+                .toList();
+        Set<String> variables = spec.get("let") instanceof BsonDocument let ? let.keySet() : Set.of();
+        split(LeadingFilter.of(pipeline, variables), constants, fields);
+        split(spec.getDocument("restrictSearchWithMatch", new BsonDocument()), constants, fields);
         fields.forEach(FieldPath::of);
 
         Optional<String> local = onShards && fields.size() == 1 && spec.get("localField") instanceof BsonString field

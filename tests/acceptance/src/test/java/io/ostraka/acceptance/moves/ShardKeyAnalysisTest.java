@@ -35,7 +35,7 @@ class ShardKeyAnalysisTest {
             {find: 'c', filter: {u: {$in: [1, 2]}}}
             {find: 'c', filter: {u: 'x'}, collation: {locale: 'en'}}
             {find: 'c'}
-            {aggregate: 'c', pipeline: [{$match: {u: 7}}], cursor: {}}
+            {aggregate: 'c', pipeline: [{$unwind: '$list'}, {$match: {u: 7}}], cursor: {}}
             {count: 'c', query: {u: 900}}
             {distinct: 'c', key: 'a', query: {u: 1}}
             {explain: {find: 'c'}}

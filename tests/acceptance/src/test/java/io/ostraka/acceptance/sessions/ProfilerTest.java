@@ -79,6 +79,25 @@ class ProfilerTest {
     }
 
     @Test
+    void aBulkWriteShowsOnlyTheStatementsOfTheProfiledDatabase() {
+        profile("{profile: 2}");
+        client.getDatabase("admin")
+                .runCommand(Document.parse("{bulkWrite: 1, nsInfo: [{ns: 'other.c'}, {ns: 'd.things'}],"
+                        + " ops: [{delete: 0, filter: {other: 1}}, {delete: 1, filter: {a: 1}}]}"));
+        Document entry = entries().getLast();
+        assertThat(entry.toJson()).contains("d.things").doesNotContain("other");
+        assertThat(entry.get("command", Document.class))
+                .containsEntry("ops", List.of(Document.parse("{delete: 0, filter: {a: 1}}")));
+    }
+
+    @Test
+    void aLongReplacementKeepsItsFilter() {
+        profile("{profile: 2}");
+        things.replaceOne(new Document("a", 1), new Document("b", "x".repeat(60_000)));
+        assertThat(entries().getLast().get("command", Document.class)).containsKey("updates");
+    }
+
+    @Test
     void durationOfAGetMoreOmitsItsWaitForEvents() {
         things.insertOne(new Document());
         profile("{profile: 2}");

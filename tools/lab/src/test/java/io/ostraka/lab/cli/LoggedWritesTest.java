@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -53,6 +54,32 @@ class LoggedWritesTest {
         assertThat(run("{command: {bulkWrite: 1, nsInfo: [{ns: 'd.c'}], ops: [{insert: 0}]}, omittedStatements: 999}")
                         .bestKey())
                 .isEqualTo(HASHED);
+    }
+
+    @Test
+    void insertsCountInTheFormsThatMongoDbReports() throws IOException {
+        for (String entry : List.of(
+                "{op: 'bulkWrite', ns: 'd.c', command: {insert: 0}, ninserted: 9}",
+                "{op: 'bulkWrite', ns: 'd.c', command: {$truncated: ''}, ninserted: 9}",
+                "{command: {insert: 'c', writeConcern: {w: 0}}, ninserted: 0}")) {
+            assertThat(run(entry).out()).as(entry).doesNotContain("shows no inserts");
+        }
+    }
+
+    @Test
+    void otherCollectionsDoNotHideMissingFilters() throws IOException {
+        assertThat(run(lines(20, "{ns: 'd.c', command: 'find of 5000 bytes'}") + lines(1, "{find: 'other'}"))
+                        .out())
+                .contains("without their filters");
+    }
+
+    @Test
+    void joinsKeepTheConditionsThatRouteThem() throws IOException {
+        assertThat(
+                        run("{aggregate: 's', pipeline: [{$unionWith: {coll: 'c', pipeline: [{$unwind: '$a'}, {$match: {n: 1}}]}},"
+                                        + " {$graphLookup: {from: 'c', connectToField: 'p', restrictSearchWithMatch: {n: 1}}}]}")
+                                .out())
+                .contains("$unionWith in s {n: ?}", "$graphLookup in s {n: ?, p: ?}");
     }
 
     @Test
