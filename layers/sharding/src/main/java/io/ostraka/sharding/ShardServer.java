@@ -256,6 +256,10 @@ public final class ShardServer implements AutoCloseable {
         });
     }
 
+    public ConfigLink config() {
+        return config;
+    }
+
     /** Which shard this is, once it has joined a cluster. */
     public Optional<ShardIdentity> identity() {
         ShardIdentity known = identity.get();

@@ -11,6 +11,7 @@ import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
+import io.ostraka.sharding.shard.DdlFence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,6 +134,13 @@ final class ClusterRole {
     /** For a table that is made once. */
     List<Command<?>> commands() {
         return commands;
+    }
+
+    /** Makes a cluster member's commands reject delayed DDL steps. */
+    void fenceDdl(List<Command<?>> all) {
+        if (shard.get() != null) {
+            all.replaceAll(new DdlFence(() -> shard.get().config())::around);
+        }
     }
 
     /** Sections of {@code serverStatus}. */

@@ -291,6 +291,7 @@ public final class MemberProcess implements AutoCloseable {
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
         all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
+        cluster.fenceDdl(all);
         all.add(fence.rejoinCommand(cluster::checkRejoin));
         all.add(member.views().keySampler().command(member.settings().clock()));
         all.add(member.views().keySampler().loadCommand());

@@ -31,6 +31,9 @@ import org.bson.BsonValue;
  * thread-safe.
  */
 public final class Fields {
+    /** The ID of a DDL step that the config server primary sends to a shard. */
+    public static final String DDL_STEP = "$ddlStep";
+
     /** Fields every command may carry; the dispatcher reads them. */
     private static final Set<String> GENERIC = Set.of(
             "$db",
@@ -62,12 +65,13 @@ public final class Fields {
             "$transaction",
             "$snapshot",
             "$attempt",
+            DDL_STEP,
             User.ROLES_FIELD,
             QueryRules.FIELD,
             "$ostraka");
 
-    private static final Set<String> INTERNAL =
-            Set.of("shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt", User.ROLES_FIELD);
+    private static final Set<String> INTERNAL = Set.of(
+            "shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt", DDL_STEP, User.ROLES_FIELD);
 
     /** One bit for each length of an internal name, which saves hashing most other names. */
     private static final long INTERNAL_LENGTHS =

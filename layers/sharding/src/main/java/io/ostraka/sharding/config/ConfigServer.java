@@ -110,6 +110,7 @@ public final class ConfigServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Parts parts;
     private final ConfigServices services;
+    private final PendingSteps shards;
     private final Zones zones;
     private final ChunkMigrations moves;
     private final LoadInputs loads;
@@ -126,8 +127,10 @@ public final class ConfigServer implements AutoCloseable {
         untilClosed = Operation.ofProcess("config server", "admin", Deadline.never(parts.clock()));
         Changelog changelog = new Changelog(parts.address(), parts.clock(), parts.ids());
         ClusterCatalog catalog = new ClusterCatalog(parts.store(), changelog, parts.clock(), parts.ids());
-        ShardClients shards =
-                new ShardClients(parts.client(), id -> catalog.shard(id).connectionString());
+        shards = new PendingSteps(
+                new ShardClients(parts.client(), id -> catalog.shard(id).connectionString()),
+                parts.store(),
+                parts.ids());
         CollectionChanges changes = new CollectionChanges(catalog);
         MovePlans plans = new MovePlans(catalog);
         Reshardings reshardings = new Reshardings(catalog);
@@ -327,6 +330,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(new CollectionDdlCommands(services, untilClosed).all());
         all.add(leases.command());
+        all.add(shards.command());
         all.addAll(new BalancerCommands(services, balancer, moves, loads).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());

@@ -8,6 +8,7 @@ import io.ostraka.server.process.RouterProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.wire.client.ClusterClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ final class LossyCluster implements AutoCloseable {
                         OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
+    }
+
+    /** The config server's client for internal commands. */
+    ClusterClient internal() {
+        return members.getFirst().client();
     }
 
     int size() {

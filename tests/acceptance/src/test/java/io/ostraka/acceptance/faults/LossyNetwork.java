@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -36,7 +37,7 @@ public final class LossyNetwork implements Network {
     private final double delays;
     private volatile boolean whole = true;
     private volatile long largeReplySeconds;
-    private volatile Consumer<byte[]> observer = _ -> {};
+    private volatile BiConsumer<String, byte[]> observer = (_, _) -> {};
     private volatile Predicate<byte[]> dropped = _ -> false;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong frames = new AtomicLong();
@@ -71,6 +72,11 @@ public final class LossyNetwork implements Network {
 
     /** Shows each request to an observer just before it is sent. */
     public void observe(Consumer<byte[]> requests) {
+        observeWithAddress((_, frame) -> requests.accept(frame));
+    }
+
+    /** Shows each request and its destination to an observer just before it is sent. */
+    public void observeWithAddress(BiConsumer<String, byte[]> requests) {
         observer = requests;
     }
 
@@ -106,7 +112,7 @@ public final class LossyNetwork implements Network {
         if (happens(loses)) {
             throw new ConnectException("nobody is heard of at " + address);
         }
-        return new Lossy(inner.connect(address, within));
+        return new Lossy(address, inner.connect(address, within));
     }
 
     @Override
@@ -116,10 +122,12 @@ public final class LossyNetwork implements Network {
 
     /** The end of whoever asks. */
     private final class Lossy implements Link {
+        private final String address;
         private final Link link;
         private final AtomicLong progress = new AtomicLong();
 
-        Lossy(Link link) {
+        Lossy(String address, Link link) {
+            this.address = address;
             this.link = link;
         }
 
@@ -155,7 +163,7 @@ public final class LossyNetwork implements Network {
         @Override
         public void send(byte[] frame) throws IOException {
             frames.incrementAndGet();
-            observer.accept(frame);
+            observer.accept(address, frame);
             if (happens(delays)) {
                 late.incrementAndGet();
                 long nanos;

@@ -14,6 +14,7 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.MovePrimary;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -50,6 +51,11 @@ public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", request.database));
         ShardId named = services.catalog().resolve(request.to);
         if (row.primary().equals(named)) {
+            // An interrupted move may have committed. Until it ends, it would also move what the client creates next.
+            MovePrimary same = new MovePrimary(request.database, named, named, false);
+            if (services.driver().running(same.id()).equals(Optional.of(same.request()))) {
+                services.driver().awaitFinished(same.id(), operation.deadline());
+            }
             return RawDocument.of(new BsonDocument("primary", new BsonString(named.name())));
         }
         ShardId to = services.catalog().taker(named).id();
