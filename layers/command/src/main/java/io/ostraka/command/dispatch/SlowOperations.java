@@ -174,6 +174,9 @@ public final class SlowOperations {
         if (ended.appName().isPresent()) {
             line = line.addKeyValue("appName", ended.appName().get());
         }
+        if (ended.error().isPresent()) {
+            line = line.addKeyValue("errName", ended.error().get().codeName());
+        }
         if (ended.inserted().isPresent()) {
             line = line.addKeyValue("ninserted", ended.inserted().get());
         }

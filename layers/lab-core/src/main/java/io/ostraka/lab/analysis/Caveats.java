@@ -37,6 +37,10 @@ final class Caveats {
             notes.add("The query sample is small: shares can be off by "
                     + Math.round(100 / Math.sqrt(data.queries().size())) + " percentage points.");
         }
+        if (data.indirectUses().contains(Dataset.IndirectUse.LOGGED_BY_SHARDS)) {
+            notes.add(
+                    "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. Queries sampled with configureQueryAnalyzer, or the log of a router alone, would settle this.");
+        }
         if (data.indirectUses().contains(Dataset.IndirectUse.UNSAMPLED_VIEW)) {
             notes.add(
                     "The collection has views, and sampled queries can omit their reads. If the application uses them, pass a log with --queries.");

@@ -39,6 +39,13 @@ final class IndirectUses {
         }
     }
 
+    /** Notes a router's request for a sharded collection. That for an unsharded one also has a database version. */
+    void addRouting(String namespace, BsonDocument request) {
+        if (request.containsKey("shardVersion") && !request.containsKey("databaseVersion")) {
+            addUse(namespace, IndirectUse.LOGGED_BY_SHARDS);
+        }
+    }
+
     private void addMerge(String database, @Nullable BsonValue merge) {
         if (!(merge instanceof BsonDocument options)) {
             addTarget(database, merge, IndirectUse.DEFAULT_MERGE);

@@ -12,6 +12,7 @@ import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.router.target.JoinFilters;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ final class JoinParser {
 
     private static final RawDocument SIMPLE = RawDocument.of(BsonDocument.parse("{locale: 'simple'}"));
 
+    private static final int MAX_VIEW_DEPTH = 20;
+
     private JoinParser() {}
 
     static List<ForeignRead> parse(
@@ -38,8 +41,7 @@ final class JoinParser {
         // The router runs all joins in a transaction or under a collation.
         boolean onShards = !statement.command().containsKey("autocommit")
                 && Collation.of(collation).isSimple();
-        return JoinFilters.of(statement.collection(), statement.body().getArray("pipeline", new BsonArray())).stream()
-                .map(filter -> views.options().containsKey(filter.collection()) ? throughView(filter, views) : filter)
+        return joins(new Views.Read(statement.collection(), statement.body()), views, 0).stream()
                 .map(filter -> {
                     Join join = new Join(filter.source(), filter.localField().filter(_ -> onShards), filter.fields());
                     String shape = filter.stage() + " in " + Formats.name(filter.source()) + " "
@@ -65,6 +67,25 @@ final class JoinParser {
                             RawDocument.of(filter.example()).size() + shape.length());
                 })
                 .toList();
+    }
+
+    /** Returns the joins of a read, including those in the views that it joins. */
+    private static List<JoinFilters.ForeignFilter> joins(Views.Read read, Views views, int depth) {
+        if (depth > MAX_VIEW_DEPTH) {
+            throw new IllegalArgumentException(
+                    "the views on " + read.collection() + " form a cycle or are nested too deeply");
+        }
+        List<JoinFilters.ForeignFilter> joins = new ArrayList<>();
+        for (JoinFilters.ForeignFilter join :
+                JoinFilters.of(read.collection(), read.body().getArray("pipeline", new BsonArray()), depth == 0)) {
+            if (views.options().containsKey(join.collection())) {
+                joins.add(throughView(join, views));
+                joins.addAll(joins(views.resolve(join.collection(), new BsonDocument()), views, depth + 1));
+            } else {
+                joins.add(join);
+            }
+        }
+        return joins;
     }
 
     /** Keeps the conditions of a join with a view that reach the view's collection. */

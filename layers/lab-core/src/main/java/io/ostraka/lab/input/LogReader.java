@@ -97,6 +97,10 @@ public final class LogReader {
             "abortTransaction");
     private static final Set<String> TOOLS = Set.of("ostraka lab", "mongodump", "mongoexport");
 
+    /** A router sends the request again after these errors, so the log has another entry for it. */
+    private static final Set<String> ROUTING_ERRORS =
+            Set.of("CommandOnShardedViewNotSupportedOnMongod", "StaleConfig", "StaleDbVersion", "StaleEpoch");
+
     private final Consumer<Statement> sink;
     /** Connections that have logged a write statement. MongoDB then logs the enclosing command too. */
     private final Set<String> loggedStatements = new HashSet<>();
@@ -205,7 +209,7 @@ public final class LogReader {
     }
 
     private void addOperation(BsonDocument operation, String type, boolean truncated) {
-        if (TOOLS.contains(text(operation, "appName"))) {
+        if (TOOLS.contains(text(operation, "appName")) || ROUTING_ERRORS.contains(text(operation, "errName"))) {
             return;
         }
         attributes = operation;
@@ -266,6 +270,7 @@ public final class LogReader {
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
         String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
         indirectUses.add(database, command);
+        indirectUses.addRouting(namespace, command);
         if (name.equals("bulkWrite")) {
             addBulkWrite(command, truncated);
         } else if (!truncated && (name.equals("update") || name.equals("delete"))) {
@@ -285,6 +290,7 @@ public final class LogReader {
             partialTransactions |= command.containsKey("autocommit");
         }
         BsonArray namespaces = command.getArray("nsInfo", new BsonArray());
+        namespaces.forEach(info -> indirectUses.addRouting(text(info.asDocument(), "ns"), info.asDocument()));
         for (BsonValue value : command.getArray("ops", new BsonArray())) {
             BsonDocument statement = value.asDocument();
             String name =
@@ -341,7 +347,7 @@ public final class LogReader {
 
     Set<IndirectUse> indirectUses(Namespace namespace, CollectionWorkload workload) {
         Set<IndirectUse> uses = indirectUses.of(namespace);
-        if (sampled && views.anyOn(namespace.collection())) {
+        if (sampled && views.anyReads(namespace.collection())) {
             uses.add(IndirectUse.UNSAMPLED_VIEW);
         }
         if (sampledByMongoDb) {

@@ -38,6 +38,7 @@ final class QueryParser {
     private static final Set<String> METADATA_STAGES = Set.of(
             "$changeStream",
             "$_internalChangeStreamOplogMatch",
+            "$mergeCursors",
             "$collStats",
             "$indexStats",
             "$planCacheStats",
@@ -47,7 +48,9 @@ final class QueryParser {
 
     /** Returns the query, or nothing for an aggregation that reads no documents. */
     static Optional<Query> parse(String name, BsonDocument statement, BsonDocument command) {
-        BsonDocument let = command.getDocument("let", new BsonDocument());
+        BsonDocument let = command.getDocument("let", new BsonDocument()).clone();
+        // MongoDB's routers add system variables, such as NOW, which a client cannot define.
+        let.keySet().removeIf(variable -> variable.matches("[A-Z_]+"));
         Variables variables = let.isEmpty()
                 ? Variables.NONE
                 : Variables.of(

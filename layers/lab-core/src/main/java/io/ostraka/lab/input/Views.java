@@ -1,5 +1,6 @@
 package io.ostraka.lab.input;
 
+import io.ostraka.router.target.JoinFilters;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -26,9 +27,11 @@ public record Views(Map<String, BsonDocument> options) {
         return new Views(options);
     }
 
-    boolean anyOn(String collection) {
+    boolean anyReads(String collection) {
         return options.values().stream()
-                .anyMatch(view -> view.getString("viewOn").getValue().equals(collection));
+                .anyMatch(view -> view.getString("viewOn").getValue().equals(collection)
+                        || JoinFilters.of("", view.getArray("pipeline", new BsonArray())).stream()
+                                .anyMatch(join -> join.collection().equals(collection)));
     }
 
     /** Returns the equivalent of a read command on the underlying collection. Other names are left as they are. */

@@ -46,6 +46,8 @@ public record Dataset(
         UNSAMPLED_VIEW,
         /** Its queries are MongoDB's samples, which can lack the joins that read it. */
         UNSAMPLED_JOIN,
+        /** It is sharded, and its queries were recorded by shards, once on each that they reached. */
+        LOGGED_BY_SHARDS,
         /** Many operations that use it, or may use it, were logged without their filters. */
         INCOMPLETELY_LOGGED
     }

@@ -62,6 +62,7 @@ final class Advice {
         Candidate best = analysis.candidates().getFirst();
         Measures measures = best.measures();
         List<String> sentences = new ArrayList<>();
+        shardLogWarning(analysis, best).ifPresent(sentences::add);
         sentences.add((best.problems().isEmpty()
                         ? "The best key is "
                         : "No key avoids every problem. The best compromise is ")
@@ -109,6 +110,17 @@ final class Advice {
                 .distinct()
                 .forEach(other -> sentences.add(comparison(best, other)));
         return sentences;
+    }
+
+    /** Warns against replacing the current key on evidence that is biased against it. */
+    static Optional<String> shardLogWarning(Analysis analysis, Candidate candidate) {
+        CollectionInfo collection = analysis.data().collection();
+        return analysis.data().indirectUses().contains(Dataset.IndirectUse.LOGGED_BY_SHARDS)
+                        && !collection.isShardedBy(candidate.key())
+                        && !collection.isRefinedBy(candidate.key())
+                ? Optional.of(
+                        "Confirm this with configureQueryAnalyzer before you change the key: the log or profile of a shard overstates the queries that the current key broadcasts.")
+                : Optional.empty();
     }
 
     static String costOfLeavingGroup(CollectionInfo collection) {

@@ -110,6 +110,7 @@ public final class PlanReport extends Report {
                 : Stream.empty();
         // Broadcasts are listed with their remedies.
         return Stream.of(
+                        Advice.shardLogWarning(collection.analysis(), candidate).stream(),
                         overload,
                         candidate.problems().stream()
                                 .filter(cost -> !cost.name().equals("scatter-gather"))

@@ -40,12 +40,14 @@ final class ShellCommands {
     private final String namespace;
     private final String collation;
     private final String arguments;
+    private final Optional<String> warning;
 
     /** MongoDB defines the zones and the refined key of a time series on its buckets. */
     private final boolean usesBuckets;
 
     ShellCommands(Analysis analysis, Candidate candidate) {
         this.candidate = candidate;
+        warning = Advice.shardLogWarning(analysis, candidate);
         collection = analysis.data().collection();
         usesBuckets = collection.isTimeSeries() && analysis.scenario().target() == Product.MONGODB;
         conflicts = KeyRules.conflictingIndexes(
@@ -98,6 +100,7 @@ final class ShellCommands {
             return List.of("// The collection already has this shard key.");
         }
         List<String> lines = new ArrayList<>();
+        warning.ifPresent(text -> lines.add("// " + text));
         prepareIndex().ifPresent(lines::add);
         // A global index cannot be hidden.
         conflicts.forEach(index -> unhide(index).ifPresent(lines::add));

@@ -49,8 +49,13 @@ public final class JoinFilters {
     private JoinFilters() {}
 
     public static List<ForeignFilter> of(String source, BsonArray stages) {
+        return of(source, stages, true);
+    }
+
+    /** Returns the reads of a pipeline. One that is nested in a join does not start on shards. */
+    public static List<ForeignFilter> of(String source, BsonArray stages, boolean startsOnShards) {
         JoinFilters parser = new JoinFilters();
-        parser.visit(source, stages, true);
+        parser.visit(source, stages, startsOnShards);
         return parser.reads;
     }
 

@@ -7,6 +7,10 @@ import static com.mongodb.client.model.Updates.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -20,6 +24,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -29,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What {@code system.profile} tells of operations, and which. */
 @ExtendWith(SharedCluster.class)
@@ -88,6 +94,35 @@ class ProfilerTest {
         assertThat(entry.toJson()).contains("d.things").doesNotContain("other");
         assertThat(entry.get("command", Document.class))
                 .containsEntry("ops", List.of(Document.parse("{delete: 0, filter: {a: 1}}")));
+    }
+
+    @Test
+    void aSingleDeleteKeepsItsVariables() {
+        profile("{profile: 2}");
+        database.runCommand(
+                Document.parse("{delete: 'things', deletes: [{q: {$expr: '$$v'}, limit: 1}], let: {v: 1}}"));
+        assertThat(entries().getLast().get("command", Document.class)).containsKeys("deletes", "let");
+    }
+
+    @Test
+    void theLogNamesTheCollectionAndErrorOfALongCommand() {
+        profile("{profile: 2}");
+        Logger logger = (Logger) LoggerFactory.getLogger("COMMAND");
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            fails(2, () -> things.find(new Document("$bad", "x".repeat(60_000))).first());
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .anySatisfy(event ->
+                        assertThat(String.valueOf(event.getKeyValuePairs())).contains("d.things", "BadValue"));
     }
 
     @Test

@@ -231,6 +231,7 @@ public final class LiveSource implements AutoCloseable {
                 holds(profile, new Document("command.pipeline.$lookup.from", new Document("$in", names)), 1);
         long sampled = 0;
         if (!showsJoins
+                || holds(profile, requestsToShards(collections), 1)
                 || !holds(profile, new Document("millis", new Document("$lt", FAST_MILLIS)), MIN_FAST_OPERATIONS)) {
             for (CollectionInfo collection : collections) {
                 sampled += read(
@@ -252,6 +253,16 @@ public final class LiveSource implements AutoCloseable {
             diagnostics.note(
                     "Sampled queries do not show transactions, which joins colocation would keep on one shard, or how busy each collection is. Pass a log with --queries to count these.");
         }
+    }
+
+    /** Matches the entries for sharded collections, of which one shard's profile is a biased sample. */
+    private static Document requestsToShards(List<CollectionInfo> collections) {
+        List<String> sharded = collections.stream()
+                .filter(each -> each.currentKey().isPresent())
+                .map(each -> each.namespace().toString())
+                .toList();
+        return new Document("ns", new Document("$in", sharded))
+                .append("command.databaseVersion", new Document("$exists", false));
     }
 
     private boolean holds(MongoCollection<BsonDocument> profile, Document filter, int entries) {

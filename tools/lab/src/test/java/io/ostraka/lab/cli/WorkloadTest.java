@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how logged operations count for one key. */
 class WorkloadTest {
@@ -78,6 +79,70 @@ class WorkloadTest {
         assertThat(analyze("v: 2", "{mapReduce: 'c', query: {owner: 5}, out: {inline: 1}}")
                         .out())
                 .contains("It sends 100% of the queries");
+    }
+
+    @Test
+    void followsTheJoinsInsideAView() throws IOException {
+        Files.writeString(
+                directory.resolve("v.metadata.json"),
+                "{options: {viewOn: 'o', pipeline: [{$lookup: {from: 'c', localField: 'x', foreignField: 'owner', as: 'y'}}]}}");
+        assertThat(analyze("v: 2", "{aggregate: 'p', pipeline: [{$unionWith: 'v'}]}")
+                        .out())
+                .contains("$lookup in o {owner: ?}");
+        assertThat(analyze("v: 2", "{cmdName: 'find', ns: 'shop.c', cmd: {filter: {}}}")
+                        .out())
+                .contains("The collection has views");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{command: {find: 'c'}, errName: 'StaleConfig'}",
+                "{command: {find: 'c'}, errName: 'CommandOnShardedViewNotSupportedOnMongod'}",
+                "{aggregate: 'c', pipeline: [{$mergeCursors: {}}]}",
+                "{aggregate: 'c', pipeline: [{$_internalChangeStreamOplogMatch: {}}]}",
+                "{aggregate: 'c', pipeline: [], explain: true}",
+                "{cmdName: 'aggregate', ns: 'shop.c', cmd: {filter: {$and: [{fromMigrate: {$ne: true}}]}}}"
+            })
+    void ignoresEntriesThatReadNoDocuments(String entry) throws IOException {
+        assertThat(analyze("v: 2", entry).out()).contains("judged without queries");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[{$match: {owner: 5, $expr: {$lt: ['$t', '$$NOW']}}}], let: {NOW: 1, IS_MR: true}",
+                "[{$geoNear: {near: {$near: [0, 0]}, query: {owner: 5}}}]"
+            })
+    void readsThePipelinesThatMongoDbSendsToShards(String pipeline) throws IOException {
+        assertThat(analyze("v: 2", "{aggregate: 'c', pipeline: " + pipeline + "}")
+                        .out())
+                .contains("It sends 100% of the queries");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{find: 'c', shardVersion: {}} | before you change the key | true",
+                "{bulkWrite: 1, ops: [{delete: 0}], nsInfo: [{ns: 'shop.c', shardVersion: {}}]} | a router alone | true",
+                "{find: 'c', shardVersion: {}, databaseVersion: {}} | profile of a shard | false",
+                "{find: 'o', shardVersion: {}} | profile of a shard | false",
+                "{cmdName: 'find', ns: 'shop.c', cmd: {}} | can omit the reads of $lookup | true",
+                "{cmdName: 'find', ns: 'shop.c', cmd: {}, weight: 1} | can omit the reads of $lookup | false",
+                "{ns: 'shop.o', command: 'aggregate of 5000 bytes'} | without their filters | true"
+            })
+    void warnsOfBiasedSources(String entry, String warning, boolean warns) throws IOException {
+        assertThat(analyze("v: 2", entry).out().contains(warning)).isEqualTo(warns);
+    }
+
+    @Test
+    void ignoresATruncatedBulkWriteAfterItsStatements() throws IOException {
+        String log = """
+                {msg: 'Slow query', ctx: 'c1', attr: {ns: 'shop.c', command: {insert: 0}, ninserted: 1}}
+                {msg: 'Slow query', ctx: 'c1', attr: {ns: 'admin.$cmd', command: {bulkWrite: 1, ops: [{insert: 0}]}}, truncated: {command: {}}}
+                """;
+        assertThat(analyze("v: 2", log).out()).doesNotContain("incompletely");
     }
 
     @Test
