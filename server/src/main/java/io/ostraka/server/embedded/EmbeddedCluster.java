@@ -129,8 +129,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             cluster.open();
             return cluster;
         } catch (RuntimeException e) {
-            cluster.close();
-            throw e;
+            try (cluster) { // A failure to close must not hide the cause.
+                throw e;
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.ddl;
 
+import io.ostraka.core.placement.ShardId;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -15,6 +16,11 @@ public interface Coordinator {
 
     /** What the change holds while it runs: namespaces, or a database as a whole. */
     List<String> holds();
+
+    /** The shards that must stay in the cluster until the operation ends, even if the catalog places no data on them. */
+    default List<ShardId> requiredShards() {
+        return List.of();
+    }
 
     /** The stored document, with {@code _id} and all that is needed to go on. */
     BsonDocument toBson();

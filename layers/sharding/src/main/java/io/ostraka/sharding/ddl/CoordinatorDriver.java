@@ -7,14 +7,17 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShapeChanges;
+import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.sharding.stats.CopyCounters;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class CoordinatorDriver implements AutoCloseable {
     /** The collection of running changes. */
     public static final String COORDINATORS = ShapeChanges.COORDINATORS;
+
+    /** The lock for changes of the shards or their zones. No database can have this name. */
+    public static final String SHARDS_LOCK = "$shards";
 
     /** What people read of those that copy collections. */
     private static final String RESHARDINGS = "reshardingOperations";
@@ -80,7 +87,11 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     /** @param stopped whether somebody wants it to go back, if it can */
     private record Running(
-            BsonDocument request, CompletableFuture<BsonDocument> result, AtomicBoolean stopped, Refusals refusals) {}
+            BsonDocument request,
+            List<ShardId> requiredShards,
+            CompletableFuture<BsonDocument> result,
+            AtomicBoolean stopped,
+            Refusals refusals) {}
 
     /** @param threads makes a virtual thread a task, or throws a {@link CommandException} when this process leads no more */
     public CoordinatorDriver(
@@ -182,8 +193,12 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     private Running begun(Coordinator coordinator) {
-        Running begun =
-                new Running(coordinator.request(), new CompletableFuture<>(), new AtomicBoolean(), new Refusals(clock));
+        Running begun = new Running(
+                coordinator.request(),
+                coordinator.requiredShards(),
+                new CompletableFuture<>(),
+                new AtomicBoolean(),
+                new Refusals(clock));
         if (coordinator instanceof ReshardCollection copying) {
             copying.count(copies, begun.result());
         }
@@ -360,9 +375,28 @@ public final class CoordinatorDriver implements AutoCloseable {
         }
     }
 
+    /** Counts the running operations that keep a shard from being removed. */
+    public long countRequiring(ShardId shard) {
+        return running.values().stream()
+                .filter(each -> isActive(each) && each.requiredShards().contains(shard))
+                .count();
+    }
+
+    /** Waits for a removal that called {@link #countRequiring} before this operation was registered. */
+    private void awaitRemovals(List<ShardId> required) {
+        if (required.stream()
+                .flatMap(shard -> store.get(ClusterCatalog.SHARDS, new BsonString(shard.name())).stream())
+                .anyMatch(row -> ShardRow.of(row).draining())) {
+            var _ = whileStill(SHARDS_LOCK, Deadline.never(clock), () -> true);
+        }
+    }
+
     private void drive(Coordinator coordinator, Event first, Running mine) {
         Runnable finish = () -> end(coordinator, mine);
         try {
+            if (first instanceof Event.Started) {
+                awaitRemovals(mine.requiredShards());
+            }
             List<Effect> effects = coordinator.on(first);
             StepRunner.Backoff pauses = runner.new Backoff();
             while (!coordinator.isDone()) {

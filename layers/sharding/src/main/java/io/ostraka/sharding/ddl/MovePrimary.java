@@ -65,7 +65,17 @@ public final class MovePrimary extends LinearCoordinator<MovePrimary.State> {
     /** Not the database: its collections are changed meanwhile, also by this. */
     @Override
     public List<String> holds() {
-        return List.of("movePrimary " + database);
+        return List.of(lockName(database));
+    }
+
+    /** The DDL lock that keeps a database's primary shard from changing. */
+    public static String lockName(String database) {
+        return "movePrimary " + database;
+    }
+
+    @Override
+    public List<ShardId> requiredShards() {
+        return List.of(from, to);
     }
 
     @Override

@@ -188,6 +188,11 @@ public final class ShardCollection implements Coordinator {
     }
 
     @Override
+    public List<ShardId> requiredShards() {
+        return request.shards;
+    }
+
+    @Override
     public BsonDocument request() {
         BsonDocument asked = request.toBson();
         for (String chosenHere : List.of("epoch", "timestamp", "at", "shards", "homes")) {

@@ -5,9 +5,11 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
+import io.ostraka.sharding.protocol.DdlRequests;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -22,6 +24,13 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class StepRunner {
     private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
+
+    /** The steps that also go to shards without data, which can be removed meanwhile. */
+    private static final Set<String> SKIPPED_ON_REMOVED_SHARD = Set.of(
+            DdlRequests.DropCollectionRequest.NAME,
+            DdlRequests.DropDatabaseRequest.NAME,
+            DdlRequests.RenameCollectionRequest.NAME,
+            DdlRequests.RefreshPlacementRequest.NAME);
 
     private final ShardCaller shards;
     private final Clock clock;
@@ -97,6 +106,9 @@ final class StepRunner {
                 return shards.call(shard, command, Deadline.never(clock));
             } catch (CommandException e) {
                 LOG.debug("{} did not do {}: {}", shard, command.getFirstKey(), e.getMessage());
+                if (e.code() == ErrorCode.SHARD_NOT_FOUND && SKIPPED_ON_REMOVED_SHARD.contains(command.getFirstKey())) {
+                    return new BsonDocument();
+                }
                 if (!retries.getAsBoolean()) {
                     throw e;
                 }

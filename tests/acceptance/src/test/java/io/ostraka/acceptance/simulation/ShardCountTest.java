@@ -43,6 +43,7 @@ class ShardCountTest {
                             () -> scheduler.pause(Duration.ofMinutes(1).toNanos()));
                     System.out.println(shards + " shards: " + ddl + " requests to shard a collection, " + finds
                             + " for 100 finds, " + idle + " in an idle minute");
+                    assertThat(ddl).isLessThan(20 + 8L * shards);
                     assertThat(finds).isBetween(200L, 220L);
                     assertThat(idle).isLessThan(100 + 20L * shards);
                 }

@@ -25,6 +25,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
+import io.ostraka.sharding.ddl.MovePrimary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +157,15 @@ public final class CollectionDdlCommands {
                 drop(row.namespace(), Optional.empty(), command, operation);
             }
         }
+        // A movePrimary that outlived the drop would give a recreated database a primary shard without its data.
+        return services.driver()
+                .whileStill(
+                        MovePrimary.lockName(database),
+                        operation.deadline(),
+                        () -> dropRemainder(database, command, operation));
+    }
+
+    private BsonDocument dropRemainder(String database, BsonDocument command, Operation operation) {
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
             services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), operation.deadline());

@@ -14,6 +14,8 @@ import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.Jobs;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
@@ -72,6 +74,8 @@ public final class PrimaryMoves implements Jobs {
 
     private void move(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
         Operation operation = operations.get();
+        // A drop that resumed after a failover does not hold this operation's lock.
+        services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), operation.deadline());
         ShardId now = primary(database);
         // Another move may have ended while this one waited for it.
         ShardId from = now.equals(to) ? asked : now;

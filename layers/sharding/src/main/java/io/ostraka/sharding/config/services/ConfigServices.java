@@ -46,9 +46,6 @@ public record ConfigServices(
     /** How long a move or a copy of a collection waits for a change of its indexes or options; after it, it is refused. */
     private static final long SHAPE_MILLIS = 10_000;
 
-    /** A DDL lock name that no database can have. */
-    private static final String SHARDS_LOCK = "$shards";
-
     /** Waits for a change of a collection's indexes or options, during which its chunks stay where they are. */
     public void awaitShape(Namespace namespace, Operation operation) {
         driver.awaitShape(namespace, operation.deadline().atMost(SHAPE_MILLIS));
@@ -69,7 +66,7 @@ public record ConfigServices(
 
     /** Runs a change of the shards or their zones while no other one runs. Not reentrant. */
     public <T> T withShardsLocked(Operation operation, Supplier<T> change) {
-        return driver.whileStill(SHARDS_LOCK, operation.deadline(), change);
+        return driver.whileStill(CoordinatorDriver.SHARDS_LOCK, operation.deadline(), change);
     }
 
     /** Notes an act in {@code config.changelog} that changes no row with it. */

@@ -156,6 +156,8 @@ public final class ShardDrainer {
 
     /** Looks at the catalog, and asks the shard itself when nothing is left there by it. */
     Left left(ShardId id, Operation operation) {
+        // Counted first, so that the catalog shows the result of an operation that ends meanwhile.
+        long placing = services.driver().countRequiring(id);
         long chunks = 0;
         long jumbo = 0;
         List<String> collections = new ArrayList<>();
@@ -185,7 +187,7 @@ public final class ShardDrainer {
                 .append("dbs", new BsonInt64(databases.size()))
                 .append("jumboChunks", new BsonInt64(jumbo))
                 .append("collectionsToMove", new BsonInt64(collections.size()))
-                .append("moves", new BsonInt64(underway));
+                .append("moves", new BsonInt64(underway + placing));
         Left left = new Left(remaining, databases, collections, held);
         if (left.isNothing()) {
             // Cursors keep what they read, so what is left behind can go at once.

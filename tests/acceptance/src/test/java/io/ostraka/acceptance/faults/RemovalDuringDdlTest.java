@@ -1,0 +1,111 @@
+package io.ostraka.acceptance.faults;
+
+import static io.ostraka.acceptance.faults.InspectedDeployment.code;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Removes the database or a shard of a DDL operation that cannot deliver one of its steps. */
+@Tag("long")
+class RemovalDuringDdlTest {
+    private static final String SHARD = "shardCollection: 'd.c', key: {_id: 'hashed'}";
+    private static final String MOVE_PRIMARY = "movePrimary: 'd', to: 'shard1'";
+
+    private final LossyNetwork network = new LossyNetwork(Clock.SYSTEM, 1, 0, 0);
+    private LossyCluster cluster;
+    private MongoClient client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        cluster = new LossyCluster(directory, network);
+        client = MongoClients.create(cluster.uri());
+        run("balancerStop: 1");
+        cluster.shards().forEach(shard -> run("addShard: '" + shard + "'"));
+        run("enableSharding: 'd', primaryShard: 'shard0'");
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void dropDatabaseWaitsForMovePrimary() {
+        stall(MOVE_PRIMARY, "_shardsvrLeaveDatabase");
+        assertThat(codeOf("dropDatabase: 1, maxTimeMS: 500")).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED.number());
+        finish();
+        run("dropDatabase: 1");
+        assertThat(new Admin(client).config("databases").countDocuments()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MOVE_PRIMARY, SHARD})
+    void removeShardWaitsForAnOperationThatPlacesDataOnIt(String command) {
+        stall(command, command.equals(SHARD) ? "_shardsvrCreateCollection" : "_shardsvrLeaveDatabase");
+        assertThat(removeShard()).isEqualTo("started");
+        assertThat(removeShard()).isEqualTo("ongoing");
+        finish();
+        run("count: 'c'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop: 'c'", "dropDatabase: 1", "renameCollection: 'd.c', to: 'd.b'"})
+    void dropsAndRenamesSkipARemovedShard(String command) {
+        run("shardCollection: 'd.c', key: {_id: 1}");
+        stall(
+                command,
+                command.startsWith("rename")
+                        ? "_shardsvrRenameCollection"
+                        : command.startsWith("drop:") ? "_shardsvrDropCollection" : "_shardsvrDropDatabase");
+        Awaiting.await(() -> removeShard().equals("completed"));
+        finish();
+        assertThat(client.getDatabase("d").listCollectionNames()).doesNotContain("c");
+    }
+
+    private void stall(String command, String step) {
+        AtomicBoolean reached = new AtomicBoolean();
+        network.drop(frame -> {
+            boolean matches = new String(frame, StandardCharsets.ISO_8859_1).contains(step);
+            reached.compareAndSet(false, matches);
+            return matches;
+        });
+        Awaiting.await(() -> codeOf(command + ", maxTimeMS: 300") != 0 && reached.get());
+    }
+
+    private void finish() {
+        network.drop(_ -> false);
+        Awaiting.await(() -> new Admin(client).config("coordinators").countDocuments() == 0);
+    }
+
+    private String removeShard() {
+        return client.getDatabase("admin")
+                .runCommand(new Document("removeShard", "shard1"))
+                .getString("state");
+    }
+
+    private void run(String command) {
+        assertThat(codeOf(command)).as(command).isZero();
+    }
+
+    private int codeOf(String command) {
+        return code(client, command.matches("(drop|count).*") ? "d" : "admin", "{" + command + "}");
+    }
+}
