@@ -60,8 +60,10 @@ final class MemberReplacement {
     }
 
     private static boolean isReplacement(ReplicaSet set, MemberProbe found) {
+        // A member that restarts during an initial sync is REMOVED until a leader contacts it.
+        boolean unconfigured = found.state() == MemberState.STARTUP2 || found.state() == MemberState.REMOVED;
         return found.isFree()
-                || (found.isInGroupOf(set) && found.state() == MemberState.STARTUP2)
+                || (found.isInGroupOf(set) && unconfigured)
                 || found.process().equals(set.identity().process().getValue());
     }
 }

@@ -98,7 +98,11 @@ final class MemberRpc implements RaftServerRpc {
 
     /** Whether this member is not frozen, and can connect to a majority as far as it knows. */
     boolean canWinElection(RaftServer.Division division) {
-        return context.candidacy().isElectable() && !voters.isIsolated(division);
+        return context.candidacy().isElectable() && !isIsolated(division);
+    }
+
+    boolean isIsolated(RaftServer.Division division) {
+        return voters.isIsolated(division);
     }
 
     void probeVoters() throws IOException {

@@ -39,6 +39,7 @@ final class RaftRequestHandler {
     private final RaftContext context;
     private final MemberRpc rpc;
     private final LeaderMonitor leader;
+    private final StalledHandover handover;
     private final DemotionGuard demotion = new DemotionGuard();
 
     /**
@@ -58,6 +59,7 @@ final class RaftRequestHandler {
         this.server = server;
         this.context = context;
         this.leader = leader;
+        handover = new StalledHandover(context);
         rpc = (MemberRpc) server.getServerRpc();
     }
 
@@ -129,7 +131,25 @@ final class RaftRequestHandler {
                             request.getServerRequest().getRequestorId().toStringUtf8());
             rpc.extendFirstElection(context.times().electionMin());
         }
+        if (request.getPreVote()
+                && !reply.getServerReply().getSuccess()
+                && handover.recordPreVote(division, candidate)) {
+            replaceInterimLeader(division);
+        }
         return reply;
+    }
+
+    /** Starts an election as if the leader had handed over. Ratis ignores this once the term of the last entry has ended. */
+    private void replaceInterimLeader(RaftServer.Division division) throws IOException {
+        RaftPeerId interim = division.getInfo().getLeaderId();
+        var last = RatisInternals.lastEntry(division);
+        if (interim != null && last != null && context.candidacy().mayRequestVotes(last) && !rpc.isIsolated(division)) {
+            var _ = startElection(StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(
+                            RaftMessages.header(division.getMemberId().getGroupId(), interim, division.getId()))
+                    .setLeaderLastEntry(last.toProto())
+                    .build());
+        }
     }
 
     private RequestVoteReplyProto decideVote(RequestVoteRequestProto request) throws IOException {
@@ -301,6 +321,10 @@ final class RaftRequestHandler {
     StartLeaderElectionReplyProto elect(StartLeaderElectionRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         rpc.checkElectable(); // Otherwise it would end the leader's term and request no votes.
+        return startElection(request);
+    }
+
+    private StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
         leader.forget();
         synchronized (logOrder) {
             return server.startLeaderElection(request);

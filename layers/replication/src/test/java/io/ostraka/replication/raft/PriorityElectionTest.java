@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,45 @@ class PriorityElectionTest extends RaftFixture {
         first.stop();
         second.reopen();
         write(leader(List.of(second)), "after");
+    }
+
+    @Test
+    void anElectableMemberThatIsPartitionedFromTheInterimLeaderBecomesPrimary() throws Exception {
+        giveOnlyFirstAPriority();
+        restartFirstWithoutALinkTo(stopFirstAndAwaitInterimLeader());
+    }
+
+    @Test
+    void aFrozenMemberReplacesAnInterimLeaderThatCannotHandOver() throws Exception {
+        giveOnlyFirstAPriority();
+        second.group.freeze(600_000);
+        restartFirstWithoutALinkTo(stopFirstAndAwaitInterimLeader());
+    }
+
+    private void giveOnlyFirstAPriority() throws Exception {
+        first.group
+                .setMembers(List.of(
+                        first.member(),
+                        second.member().withPriority(0),
+                        third.member().withPriority(0)))
+                .get();
+        write(first, "before");
+        until(() -> second.group.logEnd().equals(first.group.logEnd())
+                && third.group.logEnd().equals(first.group.logEnd()));
+    }
+
+    private Node stopFirstAndAwaitInterimLeader() throws Exception {
+        first.stop();
+        until(() -> second.group.control().leadsWithPriorityZero()
+                || third.group.control().leadsWithPriorityZero());
+        return second.group.control().leadsWithPriorityZero() ? second : third;
+    }
+
+    private void restartFirstWithoutALinkTo(Node interim) throws Exception {
+        brokenLink = Set.of(first.id, interim.id);
+        first.reopen();
+        write(leader(List.of(first)), "after");
+        assertThat(first.state.texts()).containsSubsequence("before", "after");
     }
 
     @Test

@@ -100,6 +100,7 @@ abstract class RaftFixture {
     long checkpointBytes = 1L << 40;
     final Set<UUID> cut = ConcurrentHashMap.newKeySet();
 
+    volatile Set<UUID> brokenLink = Set.of();
     final Map<UUID, UUID> strangers = new ConcurrentHashMap<>();
     final List<byte[]> answersOfStrangers = new CopyOnWriteArrayList<>();
 
@@ -110,7 +111,7 @@ abstract class RaftFixture {
             return answersOfStrangers.getLast();
         }
         Node there = nodes.get(to);
-        if (there == null || cut.contains(from) || cut.contains(to)) {
+        if (there == null || cut.contains(from) || cut.contains(to) || brokenLink.containsAll(List.of(from, to))) {
             throw new IOException("unreachable");
         }
         return there.group.answer(request);

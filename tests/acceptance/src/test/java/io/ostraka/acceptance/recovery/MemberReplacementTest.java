@@ -19,6 +19,7 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
@@ -126,6 +127,29 @@ class MemberReplacementTest {
         Node damaged = members.restart(emptied);
         awaitReplacedPrimary(damaged);
         assertThat(data(damaged.client()).countDocuments()).isEqualTo(110);
+    }
+
+    @Test
+    @Tag("long")
+    void anInterimLeaderResumesTheSyncOfAMemberThatIsNotInItsOwnConfiguration() {
+        List<Node> nodes = start(4);
+        Node primary = nodes.getFirst();
+        Node removed = nodes.getLast();
+        String[] kept = nodes.stream().limit(3).map(Node::address).toArray(String[]::new);
+        // A removal leaves the same state as a restart during initial sync, which a test cannot time.
+        nodes.get(1).close(); // The commit now needs the removed member, so that it learns of its removal.
+        primary.admin()
+                .run(new Document("replSetReconfig", ReplicaSets.config(2, kept).append("_id", "rs")));
+        Awaiting.await(() -> removed.process().member().set().state() == MemberState.REMOVED);
+        removed.close();
+        members.restart(nodes.get(1));
+        data(primary.client()).withWriteConcern(WriteConcern.W3).insertMany(documents(100, 110, 10));
+        primary.close();
+
+        Node replacement =
+                members.start(Kind.ALONE, removed.directory(), primary.process().port());
+        awaitReplacedPrimary(replacement);
+        assertThat(data(replacement.client()).countDocuments()).isEqualTo(110);
     }
 
     private static void awaitReplacedPrimary(Node node) {

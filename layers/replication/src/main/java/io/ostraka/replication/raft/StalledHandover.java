@@ -1,0 +1,51 @@
+package io.ostraka.replication.raft;
+
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Detects on a follower that a leader with priority 0 cannot reach an electable member, which keeps requesting pre-votes.
+ * There is no primary until a member that reaches both replaces that leader. Thread-safe.
+ */
+@NullMarked
+final class StalledHandover {
+    /** The election timeouts that the leader has to contact a member that has just started. */
+    private static final int GRACE_TIMEOUTS = 3;
+
+    private final RaftContext context;
+    private long term = -1;
+    private long firstRequestNanos;
+
+    StalledHandover(RaftContext context) {
+        this.context = context;
+    }
+
+    /** Records a pre-vote request, and returns whether this member should start an election. */
+    boolean recordPreVote(RaftServer.Division division, RaftPeerId candidateId) {
+        var info = division.getInfo();
+        RaftPeerId leaderId = info.getLeaderId();
+        if (!info.isFollower() || leaderId == null) {
+            return false;
+        }
+        RaftPeer leader = division.getRaftConf().getPeer(leaderId);
+        RaftPeer candidate = division.getRaftConf().getPeer(candidateId);
+        return leader != null
+                && leader.getPriority() == 0
+                && candidate != null
+                && candidate.getPriority() > 0
+                && isOverdue(info.getCurrentTerm());
+    }
+
+    private synchronized boolean isOverdue(long currentTerm) {
+        long now = context.clock().nanos();
+        if (term != currentTerm) {
+            term = currentTerm;
+            firstRequestNanos = now;
+        }
+        return TimeUnit.NANOSECONDS.toMillis(now - firstRequestNanos) / GRACE_TIMEOUTS
+                >= context.election().millis();
+    }
+}
