@@ -73,7 +73,8 @@ public record Analysis(
         options.time.ifPresent(field -> requireField("--time", field, input.sample()));
         scenario.tenant().ifPresent(field -> requireField("--tenant", field, input.sample()));
         UpdateEffects updates = new UpdateEffects(input.sample(), input.queries());
-        InsertionOrder order = new InsertionOrder(input.sample(), options.time, scenario.shards());
+        InsertionOrder order = new InsertionOrder(
+                input.sample(), options.time, input.collection().timeField(), scenario.shards());
         Dataset data = input.with(order.sample(), withJoinValues(updates.queries(), order.sample()));
         FieldUsage usage = new FieldUsage(data.queries());
 

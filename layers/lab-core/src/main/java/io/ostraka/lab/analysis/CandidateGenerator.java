@@ -33,8 +33,7 @@ final class CandidateGenerator {
     private final Optional<String> timeField;
 
     private CandidateGenerator(Sample sample, CollectionInfo collection) {
-        timeField = Optional.ofNullable(collection.options().get("timeseries"))
-                .map(series -> series.asDocument().getString("timeField").getValue());
+        timeField = collection.timeField();
         profiles = FieldProfile.of(sample);
     }
 

@@ -39,7 +39,11 @@ final class Caveats {
         }
         if (data.indirectUses().contains(Dataset.IndirectUse.LOGGED_BY_SHARDS)) {
             notes.add(
-                    "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. Queries sampled with configureQueryAnalyzer, or the log of a router alone, would settle this.");
+                    "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. "
+                            + (data.collection().isTimeSeries()
+                                    ? "The log of a router alone"
+                                    : "Queries sampled with configureQueryAnalyzer, or the log of a router alone,")
+                            + " would settle this.");
         }
         if (data.indirectUses().contains(Dataset.IndirectUse.UNSAMPLED_VIEW)) {
             notes.add(
@@ -50,8 +54,11 @@ final class Caveats {
                     "MongoDB's sampled queries can omit the reads of $lookup, $graphLookup and $unionWith. If the application joins this collection, pass a log with --queries.");
         }
         if (data.indirectUses().contains(Dataset.IndirectUse.INCOMPLETELY_LOGGED)) {
-            notes.add(
-                    "Many operations were logged without their filters, and they may need another key. Queries sampled with configureQueryAnalyzer would settle this.");
+            notes.add("Many operations were logged without their filters, and they may need another key. "
+                    + (data.collection().isTimeSeries()
+                            ? "The application's commands, passed with --queries,"
+                            : "Queries sampled with configureQueryAnalyzer")
+                    + " would settle this.");
         }
         long needed = (long) MIN_DOCUMENTS_PER_SHARD * scenario.shards();
         if (documents.size() < needed) {

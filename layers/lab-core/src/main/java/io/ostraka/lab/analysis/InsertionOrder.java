@@ -55,6 +55,9 @@ final class InsertionOrder {
     /** The fields by which the input or the observed inserts were sorted, by an import or because they rise. */
     private final Set<String> sortFields = new HashSet<>();
 
+    /** The timeField of a time series, which is an event time whatever its name. */
+    private final Optional<String> timeSeriesField;
+
     private Sample sample;
 
     /** The documents that stand for the latest period without being evidence of the order. */
@@ -63,7 +66,8 @@ final class InsertionOrder {
     private boolean certain;
 
     /** Infers the order, unless {@code time} names the field that gives it. */
-    InsertionOrder(Sample input, Optional<FieldPath> time, int shards) {
+    InsertionOrder(Sample input, Optional<FieldPath> time, Optional<String> timeSeriesField, int shards) {
+        this.timeSeriesField = timeSeriesField;
         this.shards = shards;
         profiles = FieldProfile.of(input);
         declared = time.isPresent();
@@ -90,7 +94,7 @@ final class InsertionOrder {
             if (sample.recentInBulk()
                     && !declared
                     && certain
-                    && profiles.values().stream().noneMatch(InsertionOrder::recordsTime)) {
+                    && profiles.values().stream().noneMatch(this::recordsTime)) {
                 doubts.add(
                         "The insertion order comes from inserts that arrived in bulk. If they are a restore or a copy, name a creation time with --time, or analyze the original.");
             }
@@ -108,7 +112,7 @@ final class InsertionOrder {
                         .filter(field -> recordsTime(field)
                                 && !field.isOpaqueString()
                                 && (sample.recentInBulk() || nameRank(field) <= 0))
-                        .sorted(Comparator.comparingInt(InsertionOrder::nameRank))
+                        .sorted(Comparator.comparingInt(this::nameRank))
                         .map(FieldProfile::path);
         Optional<String> copyClock = clocks.filter(this::latestInsertsAreOld).findFirst();
         copyClock.ifPresent(clock -> {
@@ -286,21 +290,21 @@ final class InsertionOrder {
     }
 
     /** Rates how well a name fits the time of insertion; lower is better. */
-    private static int nameRank(FieldProfile field) {
+    private int nameRank(FieldProfile field) {
         if (field.path().equals("_id")) {
             return -1;
         }
         if (CREATION_NAME.matcher(field.path()).matches()) {
             return 0;
         }
-        return EVENT_NAME.matcher(field.path()).matches() ? 1 : 2;
+        return EVENT_NAME.matcher(field.path()).matches() || timeSeriesField.equals(Optional.of(field.path())) ? 1 : 2;
     }
 
     private boolean isClock(FieldProfile field) {
         return recordsTime(field) || (field.isUnique() && wasSeenRising(field));
     }
 
-    private static boolean recordsTime(FieldProfile field) {
+    private boolean recordsTime(FieldProfile field) {
         if (field.path().equals("_id") && (field.is(ValueKind.TIME_ID) || field.is(ValueKind.CYCLIC_ID))) {
             return true;
         }
@@ -314,7 +318,7 @@ final class InsertionOrder {
     private boolean orderByClock() {
         List<FieldProfile> clocks = profiles.values().stream()
                 .filter(this::isClock)
-                .sorted(Comparator.comparingInt(InsertionOrder::nameRank).thenComparingInt(field -> -field.distinct()))
+                .sorted(Comparator.comparingInt(this::nameRank).thenComparingInt(field -> -field.distinct()))
                 .toList();
         SequencedMap<String, List<Imports.Span>> imported = new LinkedHashMap<>();
         for (FieldProfile clock : clocks) {
@@ -368,7 +372,7 @@ final class InsertionOrder {
         boolean compoundId = input.getLast().get(ID).isDocument();
         List<FieldProfile> rising = profiles.values().stream()
                 .filter(field -> field.mayRise() && !(compoundId && field.path().equals("_id")))
-                .sorted(Comparator.comparingInt(InsertionOrder::nameRank).thenComparingInt(field -> -field.distinct()))
+                .sorted(Comparator.comparingInt(this::nameRank).thenComparingInt(field -> -field.distinct()))
                 .toList();
         // Documents without an _id have not been stored yet, so the input's order is their only one.
         certain = sample.naturalOrder() && !profiles.containsKey("_id");

@@ -141,7 +141,7 @@ final class CollectionWorkload {
                 .ifPresent(
                         millis -> diagnostics.note(
                                 "The queries come from a slow-query log or the profiler, and the fastest took " + millis
-                                        + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias."));
+                                        + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias, except on a time series."));
         if (reader.profiledWithoutSession()) {
             diagnostics.note(
                     "The profiler does not link updates and deletes to their transactions, so more transactions may span shards than reported. Pass a log with --queries to count them.");

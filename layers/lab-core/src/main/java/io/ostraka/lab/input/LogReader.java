@@ -6,6 +6,7 @@ import io.ostraka.lab.model.Dataset.IndirectUse;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
@@ -265,6 +266,13 @@ public final class LogReader {
     private void addCommand(String name, String loggedNamespace, BsonDocument command, boolean truncated) {
         if (new BsonString(Operation.ANALYSIS_COMMENT).equals(command.get("comment"))
                 || BsonBoolean.TRUE.equals(command.get("explain"))) {
+            return;
+        }
+        Optional<String> timeSeries = BucketCommands.timeSeries(name, command);
+        if (timeSeries.isPresent()) {
+            BsonDocument renamed = command.clone().append(name, new BsonString(timeSeries.get()));
+            Optional<BsonDocument> original = truncated ? Optional.empty() : BucketCommands.onMeasurements(renamed);
+            addCommand(name, loggedNamespace, original.orElse(renamed), original.isEmpty());
             return;
         }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);

@@ -64,6 +64,11 @@ public record CollectionInfo(
         return options.containsKey("timeseries");
     }
 
+    public Optional<String> timeField() {
+        return Optional.ofNullable(options.get("timeseries"))
+                .map(series -> series.asDocument().getString("timeField").getValue());
+    }
+
     /** Returns the paths that Queryable Encryption protects. */
     public List<String> encryptedFields() {
         return options.get("encryptedFields") instanceof BsonDocument config && config.isArray("fields")

@@ -119,7 +119,9 @@ final class Advice {
                         && !collection.isShardedBy(candidate.key())
                         && !collection.isRefinedBy(candidate.key())
                 ? Optional.of(
-                        "Confirm this with configureQueryAnalyzer before you change the key: the log or profile of a shard overstates the queries that the current key broadcasts.")
+                        "Confirm this with "
+                                + (collection.isTimeSeries() ? "the log of a router" : "configureQueryAnalyzer")
+                                + " before you change the key: the log or profile of a shard overstates the queries that the current key broadcasts.")
                 : Optional.empty();
     }
 

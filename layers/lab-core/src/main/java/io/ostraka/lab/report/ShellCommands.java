@@ -229,11 +229,7 @@ final class ShellCommands {
     }
 
     private String timeField() {
-        return collection
-                .options()
-                .getDocument("timeseries")
-                .getString("timeField")
-                .getValue();
+        return collection.timeField().orElseThrow();
     }
 
     /** Gives a key or a bound the field names of the target's sharding catalog. */

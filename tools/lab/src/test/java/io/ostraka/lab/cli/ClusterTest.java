@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -93,6 +94,51 @@ class ClusterTest {
                             .out())
                     .contains("b: it has zones")
                     .doesNotContain("adminCommand");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(120)
+    void prefersSampledQueriesToTheProfileOfAShard() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoDatabase admin = client.getDatabase("admin");
+            admin.runCommand(Document.parse("{shardCollection: 'shop.c', key: {_id: 'hashed'}}"));
+            MongoCollection<Document> collection = client.getDatabase("shop").getCollection("c");
+            collection.insertMany(IntStream.range(0, 100)
+                    .mapToObj(i -> new Document("_id", i))
+                    .toList());
+            for (Document shard :
+                    admin.runCommand(new Document("listShards", 1)).getList("shards", Document.class)) {
+                try (MongoClient direct = MongoClients.create(
+                        "mongodb://" + shard.getString("host").replaceFirst(".*/", ""))) {
+                    direct.getDatabase("shop").runCommand(new Document("profile", 2));
+                }
+            }
+            MongoCollection<Document> profile = client.getDatabase("shop").getCollection("system.profile");
+            while (profile.countDocuments(Document.parse("{'command.find': 'c', millis: {$lt: 20}}")) < 100) {
+                collection.find(new Document("profiled", 1)).first();
+            }
+            Object[] arguments = {"--uri", cluster.connectionString(), "--collection=shop.c", "--json"};
+            assertThat(LabRun.of(arguments).out()).contains("find {profiled: ?}", "profile of a shard");
+
+            admin.runCommand(Document.parse("{configureQueryAnalyzer: 'shop.c', mode: 'full', samplesPerSecond: 50}"));
+            while (admin.aggregate(List.of(Document.parse("{$listSampledQueries: {}}")))
+                            .first()
+                    == null) {
+                collection.find(new Document("sampled", 1)).first();
+            }
+            // A profile with joins and fast operations would otherwise come first.
+            collection
+                    .aggregate(List.of(Document.parse(
+                            "{$lookup: {from: 'c', localField: '_id', foreignField: '_id', as: 'same'}}")))
+                    .first();
+            assertThat(profile.countDocuments(new Document("command.pipeline.$lookup.from", "c")))
+                    .isPositive();
+            assertThat(LabRun.of(arguments).out())
+                    .contains("find {sampled: ?}")
+                    .doesNotContain("find {profiled: ?}", "profile of a shard");
         }
     }
 

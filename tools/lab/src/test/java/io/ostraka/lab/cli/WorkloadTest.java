@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -134,6 +135,51 @@ class WorkloadTest {
             })
     void warnsOfBiasedSources(String entry, String warning, boolean warns) throws IOException {
         assertThat(analyze("v: 2", entry).out().contains(warning)).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{$match: {$and: [{meta: 5}, {'control.max.t': {$_internalExprGte: 1}}]}}, UNPACK | It sends 100% of the queries",
+                "{$match: {$or: [{meta: 5}, {'control.max.t': 1}]}}, UNPACK | aggregate {t: {$gte: ?}}",
+                "{$match: {$expr: {$eq: ['$meta', {$const: 5}]}}}, UNPACK | It sends 100% of the queries",
+                "UNPACK, {$_internalBoundedSort: {sortKey: {t: -1}}} | sort {t: -1}",
+                "{$match: {meta: 5}}, {$group: {_id: '$meta'}} | without their filters"
+            })
+    void translatesOperationsOnTimeSeriesBuckets(String stages, String expected) throws IOException {
+        String unpack = "{$_internalUnpackBucket: {metaField: 'owner', eventFilter: {t: {$_internalExprGte: 1}}}}";
+        String log = "{insert: 'system.buckets.c', isTimeseriesNamespace: true}\n"
+                + "{aggregate: 'system.buckets.c', shardVersion: {}, pipeline: [" + stages.replace("UNPACK", unpack)
+                + "]}";
+        assertThat(analyze("v: 2", log).out())
+                .contains(expected, "profile of a shard")
+                .doesNotContain("shows no inserts");
+    }
+
+    @Test
+    void ordersAnImportedTimeSeriesByItsTimeField() throws IOException {
+        Path documents = Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> {
+                            int minute = i * 617 % 2_000;
+                            return String.format(
+                                    Locale.ROOT,
+                                    "{_id: {$oid: '60000000%016x'}, measured: {$date: %d}, m: {device: 'd%03d', site: 's%d'}}",
+                                    i,
+                                    1_700_000_000_000L + minute * 60_000L,
+                                    i / 10,
+                                    minute > 1_800 ? 7 : minute % 80);
+                        })
+                        .toList());
+        Files.writeString(
+                directory.resolve("c.metadata.json"),
+                "{options: {timeseries: {timeField: 'measured', metaField: 'm'}}}");
+        String key = "{'m.site': 'hashed'}";
+        LabRun run = LabRun.of("--json", "--dump", documents, "--key", key);
+        assertThat(run.out()).contains("the order of measured");
+        assertThat(run.problems(key)).contains("hot shard");
     }
 
     @Test
