@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
@@ -46,6 +47,10 @@ public final class ClusterCatalog {
     private final Ids ids;
     private final PlacementHistory history;
     private final NamespaceLocks locks = new NamespaceLocks();
+
+    /** Shared from choosing the shard of a new database until that choice is stored. */
+    private final ReentrantReadWriteLock databaseCreation = new ReentrantReadWriteLock();
+
     private final Map<Namespace, CollectionPlacement> placements = new ConcurrentHashMap<>();
 
     public ClusterCatalog(CatalogStore store, Changelog changelog, Clock clock, Ids ids) {
@@ -149,7 +154,7 @@ public final class ClusterCatalog {
     /** Returns the database. If it is missing, creates it only if {@code allowed}, which is checked afterwards. */
     public Optional<DatabaseRow> createDatabaseIf(String name, Optional<ShardId> primary, BooleanSupplier allowed) {
         Namespace.checkDatabase(name);
-        return locks.with(name.toLowerCase(Locale.ROOT), () -> {
+        return whileCreating(name, () -> {
             Optional<DatabaseRow> existing = database(name);
             if (existing.isPresent()) {
                 if (primary.isPresent() && !primary.get().equals(existing.get().primary())) {
@@ -172,6 +177,27 @@ public final class ClusterCatalog {
                             "createDatabase", name, new BsonDocument("primary", new BsonString(shard.name())))));
             return Optional.of(row);
         });
+    }
+
+    private <T> T whileCreating(String database, Supplier<T> body) {
+        return lockedDatabase(database, () -> {
+            databaseCreation.readLock().lock();
+            try {
+                return body.get();
+            } finally {
+                databaseCreation.readLock().unlock();
+            }
+        });
+    }
+
+    /** Runs a change while no database is being created, so that a shard gets none after it has started draining. */
+    public void betweenDatabaseCreations(Runnable change) {
+        databaseCreation.writeLock().lock();
+        try {
+            change.run();
+        } finally {
+            databaseCreation.writeLock().unlock();
+        }
     }
 
     private void refuseOtherSpelling(String name) {

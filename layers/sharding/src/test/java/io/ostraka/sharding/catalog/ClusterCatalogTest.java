@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -236,5 +237,27 @@ class ClusterCatalogTest {
         changes.close("test", true);
         changes.close("test", false);
         assertThat(catalog.database("test").orElseThrow().toBson()).doesNotContainKey("closed");
+    }
+
+    @Test
+    void drainingWaitsForADatabaseThatIsBeingCreated() {
+        CompletableFuture<Optional<DatabaseRow>> seen = new CompletableFuture<>();
+        Optional<DatabaseRow> created = catalog.createDatabaseIf("late", Optional.of(B), () -> {
+            Thread drainer = Thread.ofPlatform()
+                    .start(() -> catalog.betweenDatabaseCreations(() -> seen.complete(catalog.database("late"))));
+            while (drainer.isAlive() && drainer.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+            return true;
+        });
+        assertThat(seen.join()).isPresent().isEqualTo(created);
+    }
+
+    @Test
+    void aLockIsRemovedAfterItsLastUse() {
+        NamespaceLocks locks = new NamespaceLocks();
+        List<Integer> sizes = locks.with("a", () -> List.of(locks.with("a", locks::size), locks.size()));
+        assertThat(sizes).containsExactly(1, 1);
+        assertThat(locks.size()).isZero();
     }
 }

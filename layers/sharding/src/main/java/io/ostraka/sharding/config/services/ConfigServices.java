@@ -55,7 +55,10 @@ public record ConfigServices(
     public DatabaseRow createDatabase(String name, Optional<ShardId> primary, Operation operation) {
         BsonDocument drop = Coordinator.id(DropDatabase.TYPE, name);
         while (true) {
-            Optional<DatabaseRow> database = catalog.createDatabaseIf(name, primary, () -> !driver.isUnfinished(drop));
+            Optional<DatabaseRow> database = catalog.createDatabaseIf(name, primary, () -> {
+                primary.ifPresent(catalog::taker);
+                return !driver.isUnfinished(drop);
+            });
             if (database.isPresent()) {
                 return database.get();
             }

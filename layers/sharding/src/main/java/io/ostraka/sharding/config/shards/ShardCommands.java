@@ -94,9 +94,7 @@ public final class ShardCommands {
             case "admin", "local" -> throw INVALID_OPTIONS.because("Database '%s' cannot be sharded", request.database);
             default -> {
                 Optional<ShardId> primary = request.primary.map(services.catalog()::resolve);
-                if (services.catalog().database(request.database).isEmpty()) {
-                    primary.ifPresent(shard -> services.catalog().taker(shard));
-                }
+
                 DatabaseRow ignored = services.createDatabase(request.database, primary, operation);
             }
         }

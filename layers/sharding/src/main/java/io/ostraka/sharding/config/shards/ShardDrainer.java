@@ -82,7 +82,7 @@ public final class ShardDrainer {
                         id, zone);
             }
         }
-        change(shard.draining(true), "removeShard.start");
+        services.catalog().betweenDatabaseCreations(() -> change(shard.draining(true), "removeShard.start"));
         balancer.wake();
         return true;
     }
