@@ -175,17 +175,19 @@ public final class CollectionChanges {
      * Gives a tracked collection another name, in a new generation; nothing if that was done already.
      *
      * @param replaced the one that has the name now and goes in the same moment
+     * @param reservedOn the shard that keeps the new name free, which must still be the primary shard
      * @throws io.ostraka.core.error.CommandException 26 if it is gone; 48 if another one of the new name is tracked; 338 until all
      *     shards have a copy that has become one of them
      */
-    public void rename(Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced) {
+    public void rename(Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn) {
         boolean inOrder = from.compareTo(to) < 0;
         catalog.locked(
                 inOrder ? from : to,
-                () -> catalog.locked(inOrder ? to : from, () -> renameLocked(from, to, uuid, replaced)));
+                () -> catalog.locked(inOrder ? to : from, () -> renameLocked(from, to, uuid, replaced, reservedOn)));
     }
 
-    private Void renameLocked(Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced) {
+    private Void renameLocked(
+            Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn) {
         Optional<UUID> target = catalog.collection(to).map(CollectionRow::uuid);
         if (target.isPresent()) {
             if (target.get().equals(uuid)) {
@@ -198,6 +200,15 @@ public final class CollectionChanges {
         Optional<CollectionPlacement> existing = catalog.load(from);
         if (existing.isEmpty() || !existing.get().row().uuid().equals(uuid)) {
             throw NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from);
+        }
+        if (!from.database().equals(to.database())
+                && catalog.database(to.database()).isEmpty()) {
+            throw NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", to.database());
+        }
+        if (reservedOn.isPresent() && !isPrimary(reservedOn.get(), to)) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "The primary shard of database '%s' changed during the operation. Retry the operation.",
+                    to.database());
         }
         CollectionRow now = stored(from);
         Reshardings.refuseUntilPlaced(catalog.store(), now);
@@ -308,6 +319,9 @@ public final class CollectionChanges {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "movePrimary is in progress for database '%s'. Retry when it finishes.", namespace.database());
             }
+            if (!isPrimary(primary, namespace)) {
+                return null; // Routers would look for an untracked collection on the new primary shard.
+            }
             List<CatalogStore.Change> changes = forgotten(existing.get());
             changes.add(
                     catalog.changelog().change("untrackUnshardedCollection", namespace.toString(), new BsonDocument()));
@@ -328,6 +342,12 @@ public final class CollectionChanges {
                 .forEach(chunk -> changes.add(
                         new CatalogStore.Change.Delete(ClusterCatalog.CHUNKS, new BsonObjectId(chunk.id()))));
         return changes;
+    }
+
+    private boolean isPrimary(ShardId shard, Namespace namespace) {
+        return catalog.database(namespace.database())
+                .filter(row -> row.primary().equals(shard))
+                .isPresent();
     }
 
     private static boolean isOn(CollectionPlacement placement, ShardId shard) {

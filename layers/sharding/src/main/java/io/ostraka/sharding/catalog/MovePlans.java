@@ -17,8 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -38,7 +40,10 @@ import org.bson.BsonTimestamp;
 public final class MovePlans {
     public static final String PLANS = "movePlans";
 
+    private static final Namespace PLANS_LOCK = new Namespace("config", PLANS);
+
     private final ClusterCatalog catalog;
+    private final Set<ShardId> removing = ConcurrentHashMap.newKeySet();
     private final Map<UUID, String> reasons = new ConcurrentHashMap<>();
 
     public MovePlans(ClusterCatalog catalog) {
@@ -73,10 +78,10 @@ public final class MovePlans {
      */
     public Optional<MovePlan> open(
             Namespace namespace, BsonDocument min, BsonDocument max, ShardId to, boolean waitForDelete) {
-        catalog.shard(to);
         return catalog.locked(
                 namespace,
-                () -> catalog.locked(new Namespace("config", PLANS), () -> {
+                () -> catalog.locked(PLANS_LOCK, () -> {
+                    checkRecipient(to);
                     CollectionPlacement placement = catalog.require(namespace);
                     ShardKey key = placement.row().key();
                     List<ChunkRow> rows = placement.in(range(key, min, max));
@@ -141,6 +146,24 @@ public final class MovePlans {
                                     catalog.changelog().change("moveChunk.start", namespace.toString(), plan.brief())));
                     return Optional.of(plan);
                 }));
+    }
+
+    /** Runs a shard's removal while no migration to it can start. One may have been requested before it started draining. */
+    public <T> T whileRemoving(ShardId shard, Supplier<T> removal) {
+        var _ = catalog.locked(PLANS_LOCK, () -> removing.add(shard));
+        try {
+            return removal.get();
+        } finally {
+            removing.remove(shard);
+        }
+    }
+
+    private void checkRecipient(ShardId shard) {
+        if (removing.contains(shard)) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot migrate to shard '%s' while it is being removed", shard);
+        }
+        var _ = catalog.shard(shard);
     }
 
     private static KeyRange range(ShardKey key, BsonDocument min, BsonDocument max) {

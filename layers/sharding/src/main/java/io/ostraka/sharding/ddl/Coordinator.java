@@ -3,6 +3,7 @@ package io.ostraka.sharding.ddl;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -21,6 +22,9 @@ public interface Coordinator {
     default List<ShardId> requiredShards() {
         return List.of();
     }
+
+    /** Called after each step, so that an operation on all shards can include those that were added since its start. */
+    default void updateShards(Supplier<List<ShardId>> current) {}
 
     /** The stored document, with {@code _id} and all that is needed to go on. */
     BsonDocument toBson();

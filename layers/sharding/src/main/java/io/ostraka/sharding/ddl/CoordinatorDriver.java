@@ -391,6 +391,12 @@ public final class CoordinatorDriver implements AutoCloseable {
         }
     }
 
+    private List<ShardId> currentShards() {
+        return store.find(ClusterCatalog.SHARDS, new BsonDocument()).stream()
+                .map(row -> ShardRow.of(row).id())
+                .toList();
+    }
+
     private void drive(Coordinator coordinator, Event first, Running mine) {
         Runnable finish = () -> end(coordinator, mine);
         try {
@@ -420,6 +426,7 @@ public final class CoordinatorDriver implements AutoCloseable {
                         mine.refusals().done(effect.step());
                     }
                 }
+                coordinator.updateShards(this::currentShards);
                 effects = new ArrayList<>();
                 for (Event event : events) {
                     effects.addAll(coordinator.on(event));
@@ -515,8 +522,8 @@ public final class CoordinatorDriver implements AutoCloseable {
                     runner.commit(step, () -> changes.drop(namespace, uuid));
                 case Effect.Untrack(var step, var namespace, var uuid, var shard) ->
                     runner.commit(step, () -> changes.untrack(namespace, uuid, shard));
-                case Effect.Rename(var step, var from, var to, var uuid, var replaced) ->
-                    runner.commit(step, () -> changes.rename(from, to, uuid, replaced));
+                case Effect.Rename(var step, var from, var to, var uuid, var replaced, var reservedOn) ->
+                    runner.commit(step, () -> changes.rename(from, to, uuid, replaced, reservedOn));
                 case Effect.Resharding resharding -> reshardings.perform(resharding);
                 case Effect.Refine(var step, var namespace, var uuid, var key, var generation) ->
                     runner.commit(step, () -> changes.refine(namespace, uuid, key, generation));

@@ -5,6 +5,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -32,7 +33,7 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
 
     private final Namespace namespace;
     private final UUID uuid;
-    private final List<ShardId> shards;
+    private List<ShardId> shards;
 
     /** @param shards all shards of the cluster: a move may have left something anywhere; the last one owns some of it */
     public DropCollection(Namespace namespace, UUID uuid, List<ShardId> shards) {
@@ -58,6 +59,14 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
     @Override
     public List<String> holds() {
         return List.of(namespace.toString());
+    }
+
+    /** Chunks can migrate to a new shard until the catalog drops the collection. */
+    @Override
+    public void updateShards(Supplier<List<ShardId>> current) {
+        if (state() == State.FORGET) {
+            shards = ShardNames.including(shards, current.get());
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ostraka.sharding.ddl;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
 import java.util.List;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -30,7 +31,7 @@ public final class DropDatabase extends LinearCoordinator<DropDatabase.State> {
     }
 
     private final String database;
-    private final List<ShardId> shards;
+    private List<ShardId> shards;
 
     /** @param shards all shards of the cluster, the database's primary last */
     public DropDatabase(String database, List<ShardId> shards) {
@@ -54,6 +55,14 @@ public final class DropDatabase extends LinearCoordinator<DropDatabase.State> {
     @Override
     public List<String> holds() {
         return List.of(database);
+    }
+
+    /** A shard that is added after the catalog has dropped the database can bring its own of that name. */
+    @Override
+    public void updateShards(Supplier<List<ShardId>> current) {
+        if (state() == State.COLLECTIONS) {
+            shards = ShardNames.including(shards, current.get());
+        }
     }
 
     @Override

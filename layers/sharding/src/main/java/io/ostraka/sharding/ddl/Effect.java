@@ -54,7 +54,9 @@ public sealed interface Effect {
      *
      * @param replaced the one that is tracked under it no more
      */
-    record Rename(String step, Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced) implements Effect {}
+    record Rename(
+            String step, Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn)
+            implements Effect {}
 
     /** The collection has a longer shard key, in another generation. */
     record Refine(String step, Namespace namespace, UUID uuid, ShardKey key, Generation generation) implements Effect {}

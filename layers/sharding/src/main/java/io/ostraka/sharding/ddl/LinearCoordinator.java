@@ -31,6 +31,10 @@ abstract class LinearCoordinator<S extends Enum<S>> implements Coordinator {
         this.state = state;
     }
 
+    final S state() {
+        return state;
+    }
+
     /** What is to be done in a state, neither the first nor the last. */
     abstract Effect effect(S in);
 

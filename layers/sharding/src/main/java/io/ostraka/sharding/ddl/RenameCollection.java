@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -72,7 +73,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
     private final Namespace from;
     private final Namespace to;
     private final UUID uuid;
-    private final List<ShardId> shards;
+    private List<ShardId> shards;
     private final Optional<Reservation> reservation;
     private final Optional<UUID> replaced;
     /** Why it was stopped, as a reply. */
@@ -143,6 +144,14 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
         return List.of(from.toString(), to.toString());
     }
 
+    /** Chunks can migrate to a new shard until the commit. */
+    @Override
+    public void updateShards(Supplier<List<ShardId>> current) {
+        if (state() == State.COMMIT) {
+            shards = ShardNames.including(shards, current.get());
+        }
+    }
+
     @Override
     public BsonDocument request() {
         return new BsonDocument("uuid", new BsonBinary(uuid))
@@ -204,7 +213,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
             case SETTLE -> new Effect.SettleMoves("settle", from);
             case CLEAR -> new Effect.SettleMoves("clear", to);
             case RESERVE -> reserve(reservation.orElseThrow());
-            case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced);
+            case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced, reservation.map(Reservation::primary));
             case RENAME ->
                 Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, ordered));
             case UNBLOCK ->

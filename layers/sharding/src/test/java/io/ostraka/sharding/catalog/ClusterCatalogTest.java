@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -205,7 +206,7 @@ class ClusterCatalogTest {
         Namespace other = new Namespace("test", "other");
         List<ThrowingCallable> all = List.of(
                 () -> changes.drop(THINGS, uuid),
-                () -> changes.rename(THINGS, other, uuid, Optional.empty()),
+                () -> changes.rename(THINGS, other, uuid, Optional.empty(), Optional.empty()),
                 () -> changes.untrack(THINGS, uuid, B),
                 () -> changes.refine(THINGS, uuid, longer, next),
                 () -> changes.makeWhole(THINGS, uuid, new CollectionRow.Form(KEY, false, false), next, B));
@@ -259,5 +260,12 @@ class ClusterCatalogTest {
         List<Integer> sizes = locks.with("a", () -> List.of(locks.with("a", locks::size), locks.size()));
         assertThat(sizes).containsExactly(1, 1);
         assertThat(locks.size()).isZero();
+    }
+
+    @Test
+    void noMigrationStartsToAShardThatIsBeingRemoved() {
+        Supplier<Optional<MovePlan>> open = () -> plans.open(THINGS, at(3), at(8), B, false);
+        assertThatThrownBy(() -> plans.whileRemoving(B, open)).hasMessageContaining("being removed");
+        assertThat(open.get()).isPresent();
     }
 }

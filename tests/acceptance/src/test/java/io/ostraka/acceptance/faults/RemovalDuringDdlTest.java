@@ -12,6 +12,7 @@ import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Removes the database or a shard of a DDL operation that cannot deliver one of its steps. */
+/** Changes the database or the shards of a DDL operation that cannot deliver one of its steps. */
 @Tag("long")
 class RemovalDuringDdlTest {
     private static final String SHARD = "shardCollection: 'd.c', key: {_id: 'hashed'}";
@@ -80,14 +81,88 @@ class RemovalDuringDdlTest {
         assertThat(client.getDatabase("d").listCollectionNames()).doesNotContain("c");
     }
 
+    @Test
+    void aRenameReachesAShardThatWasAddedMeanwhile() {
+        Awaiting.await(() -> removeShard().equals("completed"));
+        run("shardCollection: 'd.c', key: {_id: 1}");
+        insertInto("d");
+        stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrReserveName");
+        run("addShard: '" + cluster.shards().getLast() + "'");
+        run("moveChunk: 'd.c', find: {_id: 1}, to: 'shard1'");
+        finish();
+        assertThat(count("d", "b")).isOne();
+    }
+
+    @Test
+    void aRenameKeepsItsDocumentsIfTheTargetDatabaseMoves() {
+        CompletableFuture<Integer> rename = stallRenameIntoD();
+        run(MOVE_PRIMARY);
+        finish();
+        assertThat(rename.join()).isZero();
+        assertThat(count("d", "c")).isOne();
+    }
+
+    @Test
+    void aRenameKeepsItsSourceIfTheTargetDatabaseIsDropped() {
+        CompletableFuture<Integer> rename = stallRenameIntoD();
+        run("dropDatabase: 1");
+        finish();
+        assertThat(rename.join()).isEqualTo(ErrorCode.NAMESPACE_NOT_FOUND.number());
+        assertThat(count("source", "c")).isOne();
+    }
+
+    @Test
+    void aRenameKeepsATargetThatWasCreatedOnANewPrimaryShard() {
+        run("shardCollection: 'd.b', key: {_id: 1}");
+        stall("renameCollection: 'd.b', to: 'd.c'", "_shardsvrReserveName");
+        run(MOVE_PRIMARY);
+        insertInto("d");
+        finish();
+        assertThat(count("d", "c")).isOne();
+    }
+
+    @Test
+    void movePrimaryWaitsForACommittedRename() {
+        insertInto("d");
+        run("moveCollection: 'd.c', toShard: 'shard1'");
+        stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrRenameCollection");
+        assertThat(codeOf(MOVE_PRIMARY + ", maxTimeMS: 1000")).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED.number());
+        finish();
+        assertThat(count("d", "b")).isOne();
+    }
+
+    private CompletableFuture<Integer> stallRenameIntoD() {
+        run("shardCollection: 'd.c', key: {_id: 1}");
+        run("enableSharding: 'source', primaryShard: 'shard0'");
+        insertInto("source");
+        AtomicBoolean reached = dropRequests("_shardsvrPrepareCollection");
+        CompletableFuture<Integer> rename = CompletableFuture.supplyAsync(
+                () -> codeOf("renameCollection: 'source.c', to: 'd.c', dropTarget: true"), Thread::startVirtualThread);
+        Awaiting.await(reached::get);
+        return rename;
+    }
+
+    private void insertInto(String database) {
+        client.getDatabase(database).getCollection("c").insertOne(new Document("_id", 1));
+    }
+
+    private long count(String database, String collection) {
+        return client.getDatabase(database).getCollection(collection).countDocuments();
+    }
+
     private void stall(String command, String step) {
+        AtomicBoolean reached = dropRequests(step);
+        Awaiting.await(() -> codeOf(command + ", maxTimeMS: 300") != 0 && reached.get());
+    }
+
+    private AtomicBoolean dropRequests(String step) {
         AtomicBoolean reached = new AtomicBoolean();
         network.drop(frame -> {
             boolean matches = new String(frame, StandardCharsets.ISO_8859_1).contains(step);
             reached.compareAndSet(false, matches);
             return matches;
         });
-        Awaiting.await(() -> codeOf(command + ", maxTimeMS: 300") != 0 && reached.get());
+        return reached;
     }
 
     private void finish() {

@@ -15,6 +15,7 @@ import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.Jobs;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
@@ -30,7 +31,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -222,6 +225,7 @@ public final class PrimaryMoves implements Jobs {
         }
         Map<Namespace, UUID> moved = new TreeMap<>();
         for (CollectionRow collection : services.catalog().collections(Optional.of(database))) {
+            awaitRenameTo(collection, operation);
             Optional<ShardId> owner = services.catalog()
                     .table(collection.namespace())
                     .filter(_ -> collection.isUnsplittable())
@@ -247,6 +251,16 @@ public final class PrimaryMoves implements Jobs {
             }
         }
         return moved;
+    }
+
+    /** A collection must stay tracked until its shard has renamed it. Otherwise a write would create another in its place. */
+    private void awaitRenameTo(CollectionRow collection, Operation operation) {
+        BsonDocument filter = new BsonDocument(
+                        "to", new BsonString(collection.namespace().toString()))
+                .append("uuid", new BsonBinary(collection.uuid()));
+        for (BsonDocument rename : services.store().find(CoordinatorDriver.COORDINATORS, filter)) {
+            services.driver().awaitFinished(rename.getDocument("_id"), operation.deadline());
+        }
     }
 
     private void track(Namespace namespace, ShardId from, Operation operation) {

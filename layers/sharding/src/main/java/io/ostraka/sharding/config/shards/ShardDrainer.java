@@ -158,6 +158,9 @@ public final class ShardDrainer {
     Left left(ShardId id, Operation operation) {
         // Counted first, so that the catalog shows the result of an operation that ends meanwhile.
         long placing = services.driver().countRequiring(id);
+        long underway = services.plans().all().stream()
+                .filter(plan -> plan.from().equals(id) || plan.to().equals(id))
+                .count();
         long chunks = 0;
         long jumbo = 0;
         List<String> collections = new ArrayList<>();
@@ -179,9 +182,6 @@ public final class ShardDrainer {
                 held.add(row.namespace() + " (its migrations are disabled, or it is being resharded)");
             }
         }
-        long underway = services.plans().all().stream()
-                .filter(plan -> plan.from().equals(id) || plan.to().equals(id))
-                .count();
         List<String> databases = databases(id);
         BsonDocument remaining = new BsonDocument("chunks", new BsonInt64(chunks))
                 .append("dbs", new BsonInt64(databases.size()))
@@ -227,7 +227,10 @@ public final class ShardDrainer {
         checkDraining(id);
         // The first check runs without the lock, which an unreachable shard needs to report a new address.
         Left left = left(id, operation);
-        return left.isNothing() ? services.withShardsLocked(operation, () -> removeIfDrained(id, operation)) : left;
+        return left.isNothing()
+                ? services.withShardsLocked(
+                        operation, () -> services.plans().whileRemoving(id, () -> removeIfDrained(id, operation)))
+                : left;
     }
 
     private Left removeIfDrained(ShardId id, Operation operation) {
