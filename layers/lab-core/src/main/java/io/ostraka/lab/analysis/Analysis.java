@@ -13,6 +13,7 @@ import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.simulation.IndexedLookups;
+import io.ostraka.lab.simulation.ShardLogs;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
@@ -75,7 +76,13 @@ public record Analysis(
         UpdateEffects updates = new UpdateEffects(input.sample(), input.queries());
         InsertionOrder order = new InsertionOrder(
                 input.sample(), options.time, input.collection().timeField(), scenario.shards());
-        Dataset data = input.with(order.sample(), withJoinValues(updates.queries(), order.sample()));
+        Dataset logged = input.with(order.sample(), withJoinValues(updates.queries(), order.sample()));
+        Dataset data = logged.collection()
+                .currentKey()
+                .filter(key -> logged.isLoggedByShards()
+                        && KeyRules.violation(key, logged).isEmpty())
+                .map(key -> ShardLogs.countOnce(logged, key, scenario))
+                .orElse(logged);
         FieldUsage usage = new FieldUsage(data.queries());
 
         Set<ShardKey> requested = new LinkedHashSet<>(options.keys);

@@ -31,15 +31,24 @@ final class Caveats {
         }
         if (data.queries().isEmpty()) {
             notes.add(
-                    "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: pass --queries, or enable "
+                    "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: run ostraka lab with --queries, or after enabling "
                             + (data.collection().isTimeSeries() ? "" : "configureQueryAnalyzer or ") + "the profiler.");
         } else if (data.queries().size() < MIN_QUERIES) {
             notes.add("The query sample is small: shares can be off by "
                     + Math.round(100 / Math.sqrt(data.queries().size())) + " percentage points.");
         }
-        if (data.indirectUses().contains(Dataset.IndirectUse.LOGGED_BY_SHARDS)) {
+        if (data.isLoggedByShards()) {
             notes.add(
                     "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. "
+                            + data.collection()
+                                    .currentKey()
+                                    .filter(key -> KeyRules.violation(key, data).isEmpty())
+                                    .map(key -> "The counts were corrected for the current key on "
+                                            + scenario.currentShards()
+                                            + " equally busy shards, and hot queries were not judged for keys that start with "
+                                            + Formats.name(key.fields().getFirst()) + ". ")
+                                    .orElse(
+                                            "Correcting the counts needs the current key, from --uri or, for one collection, --current-key. ")
                             + (data.collection().isTimeSeries()
                                     ? "The log of a router alone"
                                     : "Queries sampled with configureQueryAnalyzer, or the log of a router alone,")

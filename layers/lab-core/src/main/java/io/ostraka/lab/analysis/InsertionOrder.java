@@ -437,7 +437,9 @@ final class InsertionOrder {
                             + ". To settle it, name a creation time with --time"
                             + (observedInserts
                                     ? ". The server's latest inserts do not settle it, because they could be an import."
-                                    : ", or use --uri while the application inserts."));
+                                    : timeSeriesField.isPresent()
+                                            ? "."
+                                            : ", or use --uri while the application inserts."));
         }
     }
 

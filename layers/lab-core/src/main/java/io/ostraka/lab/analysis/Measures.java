@@ -55,7 +55,7 @@ public record Measures(
                 routing,
                 keyUpdateShare,
                 scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())),
-                ShardLoad.of(growth, routing.all(), keyUpdateShare, data, scenario.shards()),
+                ShardLoad.of(key, growth, routing.all(), keyUpdateShare, data, scenario.shards()),
                 assumedRising);
     }
 

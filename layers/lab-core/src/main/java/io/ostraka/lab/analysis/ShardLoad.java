@@ -1,8 +1,10 @@
 package io.ostraka.lab.analysis;
 
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.QueryRouting;
+import io.ostraka.lab.simulation.ShardLogs;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,7 +25,8 @@ public record ShardLoad(
     private static final double ROUNDING = 1e-9;
 
     /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */
-    static ShardLoad of(Growth growth, QueryRouting.Tally queries, double keyUpdateShare, Dataset data, int shards) {
+    static ShardLoad of(
+            ShardKey key, Growth growth, QueryRouting.Tally queries, double keyUpdateShare, Dataset data, int shards) {
         double even = 1.0 / shards;
         int perPeriod = growth.periodInserts();
         double inserts = Math.max(
@@ -33,7 +36,9 @@ public record ShardLoad(
             return new ShardLoad(shards, 1, inserts, 0, 0, 0);
         }
         double mean = queries.meanShards() / shards;
-        double skew = excess(queries.busiestReach(), mean, queries.observations(), shards);
+        double skew = ShardLogs.distortsSkew(data, key)
+                ? 0
+                : excess(queries.busiestReach(), mean, queries.observations(), shards);
         double moves = keyUpdateShare * DISTRIBUTED_WRITE_REQUESTS / shards;
         double assumed = inserts > 0 && inserts + ROUNDING > mean - even + skew + moves
                 ? 1 - MIN_ASSUMED_SHARE

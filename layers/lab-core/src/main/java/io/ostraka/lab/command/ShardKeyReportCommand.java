@@ -125,6 +125,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     Math.max(2, all("config", new Document("find", "shards")).size());
             return new Scenario(
                     shards,
+                    shards,
                     Math.max(MIN_PROJECTED_BYTES, data.sample().collectionBytes()),
                     ShardingSettings.DEFAULT_CHUNK_BYTES,
                     Optional.empty(),

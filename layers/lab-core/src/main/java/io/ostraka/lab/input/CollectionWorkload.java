@@ -60,6 +60,7 @@ final class CollectionWorkload {
                     statement.entry().get("omittedStatements") instanceof BsonNumber count ? count.longValue() : 1;
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
+                    .map(query -> statement.isPerShard() ? query.withFlag(Query.Flag.PER_SHARD) : query)
                     .ifPresent(query -> add(query, statement));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());
@@ -159,7 +160,7 @@ final class CollectionWorkload {
         if (omitted > 0) {
             diagnostics.note(
                     "Operations left out because the server logged them incompletely: " + Formats.count(omitted)
-                            + ". Sampled queries are complete. MongoDB logs updates and deletes in full only on a mongod.");
+                            + ". Sampled queries are complete, but a time series has none. MongoDB logs updates and deletes in full only on a mongod.");
         }
     }
 }

@@ -39,9 +39,13 @@ final class IndirectUses {
         }
     }
 
-    /** Notes a router's request for a sharded collection. That for an unsharded one also has a database version. */
+    /** Recognizes a router's request for a sharded collection. That for an unsharded one also has a database version. */
+    static boolean isShardRequest(BsonDocument request) {
+        return request.containsKey("shardVersion") && !request.containsKey("databaseVersion");
+    }
+
     void addRouting(String namespace, BsonDocument request) {
-        if (request.containsKey("shardVersion") && !request.containsKey("databaseVersion")) {
+        if (isShardRequest(request)) {
             addUse(namespace, IndirectUse.LOGGED_BY_SHARDS);
         }
     }

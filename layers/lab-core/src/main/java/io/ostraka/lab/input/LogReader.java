@@ -56,6 +56,14 @@ public final class LogReader {
                     : 1;
         }
 
+        /** Returns whether this is a request to a shard, or a write without its command, which no router records. */
+        boolean isPerShard() {
+            return IndirectUses.isShardRequest(command)
+                    || (entry.containsKey("command") && commandName(command).isEmpty())
+                    || command.getArray("nsInfo", new BsonArray()).stream()
+                            .anyMatch(info -> IndirectUses.isShardRequest(info.asDocument()));
+        }
+
         Statement repeatedIn(BsonDocument enclosing) {
             return new Statement(name, database, collection, body, enclosing, entry, truncated, true, weight);
         }

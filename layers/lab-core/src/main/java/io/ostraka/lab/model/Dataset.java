@@ -52,13 +52,22 @@ public record Dataset(
         INCOMPLETELY_LOGGED
     }
 
+    /** Returns whether shards recorded queries. A profile of updates and deletes alone has no shard versions to show it. */
+    public boolean isLoggedByShards() {
+        return indirectUses.contains(IndirectUse.LOGGED_BY_SHARDS)
+                || (collection.currentKey().isPresent()
+                        && !queries.isEmpty()
+                        && queries.stream().allMatch(query -> query.flags().contains(Query.Flag.PER_SHARD)));
+    }
+
+    /** Replaces the samples. Each query stands for as many others as before. */
     public Dataset with(Sample documents, List<Query> workload) {
         return new Dataset(
                 collection,
                 documents,
                 workload,
                 rareMultiUpdates,
-                totalQueries,
+                queries.isEmpty() ? totalQueries : totalQueries * workload.size() / queries.size(),
                 inserts,
                 indirectUses,
                 transactions,

@@ -5,6 +5,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.analysis.AssignedPaths;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,9 @@ public record Query(
         MULTI,
         UPSERT,
         /** A read from secondaries without a common snapshot, which cannot use a global index. */
-        MAY_LAG
+        MAY_LAG,
+        /** A request as a shard would record it, once on each shard that it reached. */
+        PER_SHARD
     }
 
     /** Returns whether this is an upsert with {@code multi: true}, which needs the whole shard key. */
@@ -61,6 +64,12 @@ public record Query(
 
     public Query withModified(List<FieldPath> paths) {
         return new Query(shape, write, filter, sort, collation, variables, paths, flags, assignments, join);
+    }
+
+    public Query withFlag(Flag flag) {
+        Set<Flag> all = EnumSet.of(flag);
+        all.addAll(flags);
+        return new Query(shape, write, filter, sort, collation, variables, modified, all, assignments, join);
     }
 
     public boolean isDelete() {

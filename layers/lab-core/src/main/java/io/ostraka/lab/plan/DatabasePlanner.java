@@ -46,10 +46,10 @@ public final class DatabasePlanner {
     private final Scenario scenario;
     private final ProgressListener progress;
     private final long bytes;
-    private final long operations;
     private final Optional<Zoning> zoning;
     private final List<Map<String, Set<String>>> inferredFields;
     private final Map<String, String> unchanged;
+    private final Map<String, Long> operations = new HashMap<>();
     private final Map<String, Analysis> analyses = new TreeMap<>();
     private final Map<String, List<KeyChoice>> choices = new TreeMap<>();
     private final Map<String, String> keptGroups = new TreeMap<>();
@@ -61,9 +61,7 @@ public final class DatabasePlanner {
         this.progress = progress;
         bytes = input.bytes();
         inferredFields = TransactionFields.infer(input);
-        operations = input.collections().stream()
-                .mapToLong(data -> data.totalQueries() + data.inserts())
-                .sum();
+        input.collections().forEach(this::countOperations);
         unchanged = new TreeMap<>(input.unusable());
         zoning = zoneField
                 .map(field -> Zoning.require(field, input.collections(), scenario.shards()))
@@ -100,8 +98,13 @@ public final class DatabasePlanner {
         return (double) data.sample().collectionBytes() / bytes;
     }
 
+    private void countOperations(Dataset data) {
+        operations.put(name(data), data.totalQueries() + data.inserts());
+    }
+
     private double operationShare(Dataset data) {
-        return (double) (data.totalQueries() + data.inserts()) / Math.max(1, operations);
+        long total = operations.values().stream().mapToLong(count -> count).sum();
+        return (double) (data.totalQueries() + data.inserts()) / Math.max(1, total);
     }
 
     private boolean isZoned(String collection) {
@@ -147,6 +150,7 @@ public final class DatabasePlanner {
         String name = name(data);
         Scenario own = new Scenario(
                 scenario.shards(),
+                scenario.currentShards(),
                 Math.max(1, (long) (dataShare(data) * scenario.bytes())),
                 scenario.chunkBytes(),
                 scenario.tenant().filter(field -> has(data, field)),
@@ -189,6 +193,8 @@ public final class DatabasePlanner {
         if (options.isEmpty()) {
             unchanged.put(name, "no key is possible: " + obstacle(analysis) + "; --collection shows the choices");
         } else {
+            // The analysis drops the entries that several shards logged for one query.
+            countOperations(analysis.data());
             analyses.put(name, analysis);
             choices.put(name, options);
         }

@@ -64,8 +64,9 @@ final class Advice {
         List<String> sentences = new ArrayList<>();
         shardLogWarning(analysis, best).ifPresent(sentences::add);
         sentences.add((best.problems().isEmpty()
-                        ? "The best key is "
-                        : "No key avoids every problem. The best compromise is ")
+                        ? "The best key "
+                        : "No key avoids every problem. The best compromise ")
+                + (analysis.data().isLoggedByShards() ? "may be " : "is ")
                 + best.name()
                 + (analysis.data().queries().isEmpty()
                         ? ", judged without queries."
@@ -89,7 +90,7 @@ final class Advice {
         sentences.addAll(dominantValues(analysis, best));
         transactions(analysis, best).ifPresent(sentences::add);
         sentences.addAll(uniqueChoices(analysis));
-        if (!best.key().isOfId()) {
+        if (!best.key().isOfId() && !analysis.data().collection().isTimeSeries()) {
             sentences.add(
                     "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
         }
@@ -115,13 +116,13 @@ final class Advice {
     /** Warns against replacing the current key on evidence that is biased against it. */
     static Optional<String> shardLogWarning(Analysis analysis, Candidate candidate) {
         CollectionInfo collection = analysis.data().collection();
-        return analysis.data().indirectUses().contains(Dataset.IndirectUse.LOGGED_BY_SHARDS)
+        return analysis.data().isLoggedByShards()
                         && !collection.isShardedBy(candidate.key())
                         && !collection.isRefinedBy(candidate.key())
                 ? Optional.of(
                         "Confirm this with "
                                 + (collection.isTimeSeries() ? "the log of a router" : "configureQueryAnalyzer")
-                                + " before you change the key: the log or profile of a shard overstates the queries that the current key broadcasts.")
+                                + " before you change the key: the log or profile of a shard can overstate the queries that the current key broadcasts.")
                 : Optional.empty();
     }
 

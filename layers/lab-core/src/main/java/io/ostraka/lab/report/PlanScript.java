@@ -8,6 +8,7 @@ import io.ostraka.lab.plan.DatabasePlan;
 import io.ostraka.lab.plan.Zoning;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the mongosh script that applies a database plan. */
@@ -26,13 +27,38 @@ final class PlanScript {
                         "// Copying spreads existing data at once, but needs disk space. With false, the balancer moves it.",
                         "const copyExistingData = true;",
                         "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
+        if (plan.sharded().stream()
+                .anyMatch(collection -> doubt(plan, collection).isPresent())) {
+            lines.add("// Some keys were chosen from the log or profile of a shard. Set this to true to apply them.");
+            lines.add("const keysConfirmed = false;");
+        }
         if (plan.sharded().stream().anyMatch(DatabasePlan.ShardedCollection::zoned)) {
             lines.addAll(assignShards(plan.zoning().orElseThrow()));
         }
         plan.sharded().forEach(collection -> {
             lines.add("");
-            lines.addAll(steps(plan, collection));
+            List<String> steps = steps(plan, collection);
+            lines.addAll(doubt(plan, collection)
+                    .map(reason -> ifConfirmed(steps, "Skipped " + collection.namespace() + ". " + reason))
+                    .orElse(steps));
         });
+        return lines;
+    }
+
+    /** Returns why the key of a collection, or of the one that it would be colocated with, needs confirmation. */
+    private static Optional<String> doubt(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
+        return plan.sharded().stream()
+                .filter(each -> each.namespace().equals(collection.namespace())
+                        || collection.colocateWith().equals(Optional.of(each.namespace())))
+                .flatMap(each ->
+                        Advice.shardLogWarning(each.analysis(), each.choice().candidate()).stream())
+                .findFirst();
+    }
+
+    private static List<String> ifConfirmed(List<String> steps, String otherwise) {
+        List<String> lines = new ArrayList<>(List.of("if (keysConfirmed) {"));
+        steps.forEach(line -> lines.add("  " + line));
+        lines.addAll(List.of("} else {", "  print(" + Formats.quote(otherwise) + ");", "}"));
         return lines;
     }
 

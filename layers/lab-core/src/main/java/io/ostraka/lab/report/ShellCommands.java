@@ -62,6 +62,7 @@ final class ShellCommands {
     List<String> adopt() {
         List<String> lines = new ArrayList<>(setKey());
         List<String> obstacles = new ArrayList<>();
+        warning.ifPresent(obstacles::add);
         if (collection.leavesGroupFor(candidate.key())) {
             obstacles.add(Advice.costOfLeavingGroup(collection));
             lines.addFirst(leaveGroup(collection.currentKey().orElseThrow()));
@@ -100,7 +101,6 @@ final class ShellCommands {
             return List.of("// The collection already has this shard key.");
         }
         List<String> lines = new ArrayList<>();
-        warning.ifPresent(text -> lines.add("// " + text));
         prepareIndex().ifPresent(lines::add);
         // A global index cannot be hidden.
         conflicts.forEach(index -> unhide(index).ifPresent(lines::add));

@@ -265,9 +265,11 @@ public final class LabCommand {
     }
 
     private Scenario scenario(long currentBytes) {
+        int planned = Objects.requireNonNullElse(
+                shards, Math.min(maxShards(), input.liveShards().orElse(DEFAULT_SHARDS)));
         return new Scenario(
-                Objects.requireNonNullElse(
-                        shards, Math.min(maxShards(), input.liveShards().orElse(DEFAULT_SHARDS))),
+                planned,
+                input.liveShards().orElse(planned),
                 size == null ? Math.max(MIN_DEFAULT_BYTES, currentBytes) : size,
                 chunkSize,
                 Optional.ofNullable(tenant).or(() -> input.recipe().flatMap(Recipe::tenant)),

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks how logged operations count for one key. */
 class WorkloadTest {
     private static final String KEY = "{owner: 1}";
+    private static final String SHARD_FIND = "{find: 'c', filter: FILTER, shardVersion: {}}";
+    private static final String[] SHARDED = {"--current-key={code: 'hashed'}", "--size=2GB", "--time=_id"};
 
     @TempDir
     Path directory;
@@ -27,7 +30,7 @@ class WorkloadTest {
         return analyze(index, log, "ostraka");
     }
 
-    private LabRun analyze(String index, String log, String target) throws IOException {
+    private LabRun analyze(String index, String log, String target, String... options) throws IOException {
         Path documents = Files.write(
                 directory.resolve("c.json"),
                 IntStream.range(0, 300)
@@ -35,7 +38,7 @@ class WorkloadTest {
                         .toList());
         Files.writeString(
                 directory.resolve("c.metadata.json"), "{indexes: [{name: 'i', key: {code: 1}, " + index + "}]}");
-        LabRun run = LabRun.of(
+        Stream<Object> arguments = Stream.of(
                 "--json",
                 "--target=" + target,
                 "--collection=shop.c",
@@ -45,6 +48,7 @@ class WorkloadTest {
                 documents,
                 "--queries",
                 Files.writeString(directory.resolve("app.log"), log));
+        LabRun run = LabRun.of(Stream.concat(arguments, Stream.of(options)).toArray());
         assertThat(run.err()).doesNotContain("skipped");
         return run;
     }
@@ -157,6 +161,57 @@ class WorkloadTest {
                 .doesNotContain("shows no inserts");
     }
 
+    /** Returns one of four shards' entries: its share of the queries by code, and every query by owner. */
+    private static String shardLog(String entry, int byCode, int byOwner) {
+        return Stream.concat(
+                        Stream.generate(() -> "{code: 7}").limit(byCode / 4),
+                        IntStream.range(0, byOwner).mapToObj(i -> "{owner: " + i % 101 + "}"))
+                .map(filter -> entry.replace("FILTER", filter))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                SHARD_FIND,
+                "{op: 'update', ns: 'shop.c', command: {q: FILTER, u: {$inc: {version: 1}}, multi: true}}",
+                "{bulkWrite: 1, ops: [{delete: 0, filter: FILTER}], nsInfo: [{ns: 'shop.c', shardVersion: {}}]}"
+            })
+    void keepsABetterCurrentKeyDespiteTheLogOfAShard(String entry) throws IOException {
+        LabRun run = analyze("v: 2", shardLog(entry, 240, 160), "ostraka", SHARDED);
+        assertThat(run.bestKey()).isEqualTo("{code: 'hashed'}");
+        assertThat(run.out()).contains("It sends 60% of the queries");
+        assertThat(run.problems(run.bestKey())).doesNotContain("hot queries");
+    }
+
+    @Test
+    void changesAKeyOnlyOnTheEvidenceOfARouter() throws IOException {
+        LabRun router = analyze("v: 2", shardLog("{find: 'c', filter: FILTER}", 40, 190), "ostraka", SHARDED);
+        assertThat(router.out()).contains("It sends 95% of the queries");
+        assertThat(router.json().getList("commands", String.class))
+                .anyMatch(line -> line.startsWith("db.adminCommand({reshardCollection"));
+
+        String log = shardLog(SHARD_FIND, 40, 190);
+        for (LabRun shard : List.of(analyze("v: 2", log, "ostraka", SHARDED), analyze("v: 2", log))) {
+            assertThat(shard.out()).contains("may be " + KEY);
+            assertThat(shard.json().getList("commands", String.class))
+                    .isNotEmpty()
+                    .allMatch(line -> line.startsWith("//"));
+        }
+    }
+
+    @Test
+    void aPlanFromTheLogOfAShardNeedsConfirmation() throws IOException {
+        Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, 1_000).mapToObj(i -> "{_id: " + i + "}").toList());
+        Path log = Files.writeString(directory.resolve("app.log"), shardLog(SHARD_FIND, 4, 1));
+        assertThat(LabRun.of("--database=shop", "--dump", directory, "--queries", log)
+                        .out())
+                .containsSubsequence(
+                        "keysConfirmed = false", "if (keysConfirmed)", "reshardCollection", "Skipped shop.c");
+    }
+
     @Test
     void ordersAnImportedTimeSeriesByItsTimeField() throws IOException {
         Path documents = Files.write(
@@ -178,7 +233,7 @@ class WorkloadTest {
                 "{options: {timeseries: {timeField: 'measured', metaField: 'm'}}}");
         String key = "{'m.site': 'hashed'}";
         LabRun run = LabRun.of("--json", "--dump", documents, "--key", key);
-        assertThat(run.out()).contains("the order of measured");
+        assertThat(run.out()).contains("the order of measured").doesNotContain("unique _id");
         assertThat(run.problems(key)).contains("hot shard");
     }
 
