@@ -53,6 +53,13 @@ final class FieldUsage {
         return counts.getOrDefault(field, 0);
     }
 
+    int equalityCount(String field) {
+        return combinations.entrySet().stream()
+                .filter(entry -> entry.getKey().equalities.contains(field))
+                .mapToInt(Map.Entry::getValue)
+                .sum();
+    }
+
     /** Returns the restricted fields, most used first. */
     List<String> fields() {
         return counts.keySet().stream()

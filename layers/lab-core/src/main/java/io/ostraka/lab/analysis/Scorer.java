@@ -57,13 +57,15 @@ final class Scorer {
             return candidate;
         }
         String field = candidate.key().fields().get(1);
-        double lacking = 1 - (double) usage.count(field) / data.queries().size();
+        // A range, such as one of recent dates, can reach all of the zone's shards or always the same one.
+        double lacking =
+                1 - (double) usage.equalityCount(field) / data.queries().size();
         return lacking == 0
                 ? candidate
                 : candidate.with(new Candidate.Cost(
                         "untargeted in zone",
                         UNTARGETED_IN_ZONE_PENALTY * lacking,
-                        percent(lacking) + " of the queries lack " + Formats.name(field)
+                        percent(lacking) + " of the queries lack an equality on " + Formats.name(field)
                                 + ", which selects the shard within a zone",
                         false));
     }

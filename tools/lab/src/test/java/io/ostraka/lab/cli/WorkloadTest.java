@@ -212,6 +212,31 @@ class WorkloadTest {
                         "keysConfirmed = false", "if (keysConfirmed)", "reshardCollection", "Skipped shop.c");
     }
 
+    @Tag("long")
+    @Test
+    void aTimeRangeDoesNotSelectTheShardWithinAZone() throws IOException {
+        Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, 1_000)
+                        .mapToObj(i -> "{region: 'r" + i % 2 + "', owner: " + i * 37 % 101 + ", t: {$date: "
+                                + i * 60_000L + "}}")
+                        .toList());
+        Path log = Files.writeString(
+                directory.resolve("app.log"),
+                "{insert: 'c'}\n" + shardLog("{find: 'c', filter: {$and: [FILTER, {t: {$gt: {$date: 0}}}]}}", 160, 60));
+        assertThat(LabRun.of(
+                                "--database=shop",
+                                "--zone-by=region",
+                                "--shards=2",
+                                "--size=2GB",
+                                "--dump",
+                                directory,
+                                "--queries",
+                                log)
+                        .out())
+                .contains("key: {region: 1, owner: ");
+    }
+
     @Test
     void ordersAnImportedTimeSeriesByItsTimeField() throws IOException {
         Path documents = Files.write(
