@@ -9,6 +9,7 @@ import com.google.common.geometry.S2Polyline;
 import io.ostraka.core.memory.QueryMemory;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +22,8 @@ public record Geometry(
         Optional<Flat> flat, List<S2Point> points, List<S2Polyline> lines, List<S2Polygon> polygons, boolean onSphere) {
     /** Radians on the sphere within which two places are one: what S2 may be off, some nanometres. */
     static final double SAME_PLACE = 1e-15;
+
+    private static final int EDGES_PER_PIECE = 1024;
 
     /** A point of the plane, or longitude and latitude in degrees. */
     public record Flat(double x, double y) {
@@ -58,25 +61,50 @@ public record Geometry(
 
     private boolean crosses(S2Polyline line) {
         checkInterrupted();
-        return lines.stream().anyMatch(line::intersects) || polygons.stream().anyMatch(each -> crosses(each, line));
+        return lines.stream().anyMatch(each -> crosses(each, line))
+                || polygons.stream().anyMatch(each -> crosses(each, line));
     }
 
     private boolean crosses(S2Polygon polygon) {
         checkInterrupted();
         return lines.stream().anyMatch(line -> crosses(polygon, line))
-                || polygons.stream().anyMatch(polygon::intersects);
+                || polygons.stream().anyMatch(each -> compare(polygon, each, S2Polygon::intersects));
     }
 
     private static boolean crosses(S2Polygon polygon, S2Polyline line) {
         return line.vertices().stream().anyMatch(vertex -> contains(polygon, vertex))
-                || !polygon.intersectWithPolyline(line).isEmpty();
+                || anyPiece(
+                        line, 1, edge -> !polygon.intersectWithPolyline(edge).isEmpty());
+    }
+
+    private static boolean crosses(S2Polyline line, S2Polyline other) {
+        return line.getRectBound().intersects(other.getRectBound())
+                && anyPiece(other, EDGES_PER_PIECE, piece -> anyPiece(line, EDGES_PER_PIECE, piece::intersects));
+    }
+
+    /** Tests a line in pieces, because a whole one takes quadratic time to compare and quadratic memory to clip. */
+    private static boolean anyPiece(S2Polyline line, int edges, Predicate<S2Polyline> test) {
+        int vertices = line.numVertices();
+        for (int start = 0; start < vertices - 1; start += edges) {
+            QueryMemory.checkInterruptedBefore(vertices);
+            if (test.test(new S2Polyline(line.vertices().subList(start, Math.min(vertices, start + edges + 1))))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean compare(S2Polygon polygon, S2Polygon other, BiPredicate<S2Polygon, S2Polygon> relation) {
+        return PolygonWorkers.test(
+                polygon.getNumVertices(), other.getNumVertices(), () -> relation.test(polygon, other));
     }
 
     /** Whether all of another lies in this one's polygons. */
     boolean contains(Geometry other) {
         return other.points.stream().allMatch(point -> anyPolygon(each -> contains(each, point)))
                 && other.lines.stream().allMatch(line -> anyPolygon(each -> contains(each, line)))
-                && other.polygons.stream().allMatch(polygon -> anyPolygon(each -> each.contains(polygon)));
+                && other.polygons.stream()
+                        .allMatch(polygon -> anyPolygon(each -> compare(each, polygon, S2Polygon::contains)));
     }
 
     private boolean anyPolygon(Predicate<S2Polygon> test) {
@@ -92,8 +120,11 @@ public record Geometry(
 
     private static boolean contains(S2Polygon polygon, S2Polyline line) {
         return line.vertices().stream().allMatch(vertex -> contains(polygon, vertex))
-                && polygon.subtractFromPolyline(line).stream()
-                        .allMatch(rest -> rest.getArclengthAngle().radians() <= SAME_PLACE);
+                && !anyPiece(
+                        line,
+                        1,
+                        edge -> polygon.subtractFromPolyline(edge).stream()
+                                .anyMatch(rest -> rest.getArclengthAngle().radians() > SAME_PLACE));
     }
 
     /** The angle, in radians, between a point and the nearest place. */

@@ -247,7 +247,7 @@ public final class GeometryParser {
             if (!strict) {
                 loop.normalize();
             }
-            if (!loops.isEmpty() && !strict && !loops.getFirst().contains(loop)) {
+            if (!loops.isEmpty() && !strict && !encloses(loops.getFirst(), loop)) {
                 throw new NoGeometry(
                         "Secondary loops not contained by first exterior loop - secondary loops must be holes: %s",
                         Values.show(each));
@@ -258,8 +258,12 @@ public final class GeometryParser {
             loops.add(loop);
         }
         S2Polygon polygon = new S2Polygon();
-        polygon.initNested(new ArrayList<>(loops));
-        if (!polygon.isValid()) {
+        int edges = loops.stream().mapToInt(S2Loop::numVertices).sum();
+        boolean valid = PolygonWorkers.test(edges, edges, () -> {
+            polygon.initNested(loops);
+            return polygon.isValid();
+        });
+        if (!valid) {
             throw new NoGeometry("Polygon isn't valid; its loops cross: %s", Values.show(rings));
         }
         return polygon;
@@ -277,13 +281,15 @@ public final class GeometryParser {
         if (corners.size() < 3) {
             throw new NoGeometry("Loop must have at least 3 different vertices: %s", Values.show(ring));
         }
-        if (!S2Loop.isValid(corners)) {
-            throw new NoGeometry("Loop is not valid; its edges cross or meet: %s", Values.show(ring));
-        }
+
         S2Loop loop = new S2Loop(corners);
-        if (!loop.isValid()) {
+        if (!PolygonWorkers.test(corners.size(), corners.size(), loop::isValid)) {
             throw new NoGeometry("Loop is not valid; its edges cross or meet: %s", Values.show(ring));
         }
         return loop;
+    }
+
+    private static boolean encloses(S2Loop shell, S2Loop hole) {
+        return PolygonWorkers.test(shell.numVertices(), hole.numVertices(), () -> shell.contains(hole));
     }
 }
