@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -29,9 +29,10 @@ public final class DataFolder implements AutoCloseable {
     /** Exists once a store has been created, so that a lost store is not mistaken for a new member. */
     private static final String STORE_CREATED = "ostraka.created";
 
-    /** Entries that file systems and tools create in an otherwise empty directory. */
-    private static final Set<String> VOLUME_FILES =
-            Set.of("lost+found", ".snapshot", ".zfs", ".DS_Store", ".gitkeep", ".keep", "System Volume Information");
+    /** Entries of a member, its store, an embedded cluster, a backup, an unfinished restore, or MongoDB. */
+    private static final Pattern DATA_FILES =
+            Pattern.compile("(db|local)(\\.previous|\\.next)?|raft([.-].*)?|spill|CURRENT|cluster\\.properties|\\d{8}"
+                    + "|unfinished-restore|WiredTiger.*|.*\\.wt|storage\\.bson");
 
     private final Path path;
     private final FileChannel channel;
@@ -102,8 +103,8 @@ public final class DataFolder implements AutoCloseable {
             return updated;
         }
         try (Stream<Path> files = Files.list(path)) {
-            Optional<String> foreign = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !VOLUME_FILES.contains(name) && !name.startsWith("ostraka."))
+            Optional<String> foreign = files.filter(DataFolder::holdsData)
+                    .map(file -> file.getFileName().toString())
                     .min(Comparator.naturalOrder());
             if (foreign.isPresent()) {
                 throw new FolderRefused("The directory " + path
@@ -114,6 +115,13 @@ public final class DataFolder implements AutoCloseable {
         Stamp made = fresh.get();
         made.write(path);
         return made;
+    }
+
+    /** Whether starting empty beside this entry would hide data. Logs, keys and other files may share the directory. */
+    private static boolean holdsData(Path entry) {
+        String name = entry.getFileName().toString();
+        return DATA_FILES.matcher(name).matches()
+                || (!name.startsWith("ostraka.") && (Stamp.isIn(entry) || Files.exists(entry.resolve("WiredTiger"))));
     }
 
     private static void closeQuietly(FileChannel channel, Exception because) {

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataFolderTest {
     @TempDir
@@ -77,9 +79,31 @@ class DataFolderTest {
     }
 
     @Test
-    void aFolderOfSomethingElseIsRefused() throws IOException {
-        Files.createDirectories(folder.resolve("data"));
-        Files.writeString(folder.resolve("data").resolve("thesis.txt"), "do not touch");
+    void logsAndKeysMayShareANewDirectory() throws IOException {
+        Files.createDirectories(folder.resolve("data/logs"));
+        for (String name : List.of("db.log", "mongod.pid", "keyfile", "logs/audit.json")) {
+            Files.writeString(folder.resolve("data/" + name), "kept");
+        }
+        open("0.1.0").close();
+        assertThat(folder.resolve("data/keyfile")).hasContent("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db/CURRENT",
+                "raft/log",
+                "spill/notes",
+                "CURRENT",
+                "WiredTiger",
+                "cluster.properties",
+                "00000001/manifest",
+                "shard0/ostraka.stamp"
+            })
+    void aDirectoryWithOtherDataIsRejected(String name) throws IOException {
+        Path file = folder.resolve("data/" + name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "do not touch");
         assertThatThrownBy(() -> open("0.1.0"))
                 .isInstanceOf(FolderRefused.class)
                 .hasMessageContaining("Choose an empty directory");

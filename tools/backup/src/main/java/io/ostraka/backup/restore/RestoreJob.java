@@ -104,7 +104,7 @@ public final class RestoreJob {
         Path staging = Files.createDirectory(target.resolve(UNFINISHED));
         Deque<Path> placeholders = new ArrayDeque<>();
         try {
-            // A server refuses a directory with an unknown file. Without one, it would start empty after an
+            // A server refuses a directory with this file. Without it, it would start empty after an
             // interruption.
             for (Manifest.Part part : parts) {
                 Path placeholder = Files.createDirectory(target.resolve(part.replicaSet()));
