@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-mongodb</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>

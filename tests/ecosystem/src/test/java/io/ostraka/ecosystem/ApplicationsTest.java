@@ -4,8 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.ConnectionString;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -14,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Installs applications from npm and PyPI, and runs the scenarios in {@code apps} through a router. */
+/** Installs applications from npm and PyPI, and runs the scenarios in {@code apps} against a router or the server programs. */
 @Timeout(900)
 class ApplicationsTest {
     private static EmbeddedCluster cluster;
@@ -41,10 +49,55 @@ class ApplicationsTest {
 
     @Test
     void djangoWorks() throws Exception {
-        run("python3", "-m", "venv", directory.toString());
-        String python = directory.resolve("bin/python").toString();
-        run(python, "-m", "pip", "install", "-r", "requirements.txt");
+        String python = python("requirements.txt");
         assertThat(run(python, "django_scenario.py", uri("django"))).contains("scenario passed");
+    }
+
+    @Test
+    void memoryServerStartsOurPrograms(@TempDir Path home) throws Exception {
+        assertThat(run("node", "memory-server.cjs", install(home))).contains("scenario passed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mlaunch", "ansible"})
+    void automationToolRunsACluster(String tool, @TempDir Path home, @TempDir Path data) throws Exception {
+        assertThat(run(
+                        python("automation-requirements.txt"),
+                        "automation_scenario.py",
+                        tool,
+                        install(home),
+                        data.toString()))
+                .contains("scenario passed");
+    }
+
+    private static String python(String requirements) throws Exception {
+        Path environment = directory.resolve(requirements + ".venv");
+        run("python3", "-m", "venv", environment.toString());
+        String python = environment.resolve("bin/python").toString();
+        run(python, "-m", "pip", "install", "--no-compile", "-r", requirements);
+        return python;
+    }
+
+    /** Installs the release launcher with this JVM and class path, and returns the directory of the programs. */
+    private static String install(Path home) throws IOException {
+        Path packaging = Path.of("../../packaging").toRealPath();
+        Path programs = Files.createDirectory(home.resolve("bin"));
+        for (String name : List.of("mongod", "mongos")) {
+            Files.copy(packaging.resolve("bin/ostraka"), programs.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.createSymbolicLink(home.resolve("conf"), packaging.resolve("conf"));
+        Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes()
+                .putValue(
+                        "Class-Path",
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        Path jar = Files.createDirectory(home.resolve("lib")).resolve("ostraka.jar");
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        return programs.toString();
     }
 
     private static String uri(String database) {
@@ -65,6 +118,7 @@ class ApplicationsTest {
             assertThat(status).as(output).isZero();
             return output;
         } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }
