@@ -29,6 +29,7 @@ record MemberProbe(String host, BsonDocument status) {
     static final String MEMBERS = "members";
 
     private static final String INTERIM_LEADER = "interimLeader";
+    private static final String CHANGING_MEMBERS = "changingMembers";
 
     /** Returns empty unless a process with this replica set's name replies. */
     static Optional<MemberProbe> of(ReplicaSet set, String host, Operation operation) {
@@ -71,8 +72,11 @@ record MemberProbe(String host, BsonDocument status) {
                         INTERIM_LEADER,
                         BsonBoolean.valueOf(set.raft()
                                 .map(RaftGroup::control)
-                                .filter(control -> control.leadsWithPriorityZero() && control.reachesMajority())
+                                .filter(control -> control.isInterimLeader() && control.reachesMajority())
                                 .isPresent()))
+                .append(
+                        CHANGING_MEMBERS,
+                        BsonBoolean.valueOf(set.changes().membership.isChanging()))
                 .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
                 .append(
                         MemberDisks.FULL_FIELD,
@@ -139,9 +143,14 @@ record MemberProbe(String host, BsonDocument status) {
         return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD));
     }
 
-    /** Whether the member leads a majority with priority 0, and so runs {@link InterimResync}. */
+    /** Whether the member leads a majority without being primary, and so runs {@link InterimResync}. */
     boolean isInterimLeader() {
         return BsonBoolean.TRUE.equals(status.get(INTERIM_LEADER));
+    }
+
+    /** Whether the member is an interim leader that is not resyncing any member. */
+    boolean isIdleInterimLeader() {
+        return isInterimLeader() && BsonBoolean.FALSE.equals(status.get(CHANGING_MEMBERS));
     }
 
     boolean isFree() {

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +22,7 @@ final class MemberReplacement {
     private MemberReplacement() {}
 
     /** Returns the configuration with the new IDs, if there are any. */
-    static Optional<KnownSet> find(
-            ReplicaSet set, KnownSet known, Predicate<SetConfig.Member> included, Operation operation) {
+    static Optional<KnownSet> find(ReplicaSet set, KnownSet known, Operation operation) {
         Map<UUID, Long> silence =
                 set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
         Map<Integer, UUID> ids = new HashMap<>(known.ids());
@@ -32,23 +30,24 @@ final class MemberReplacement {
             SetConfig.Member member = known.member(id).orElseThrow();
             boolean suspected =
                     silence.getOrDefault(id, Long.MAX_VALUE) >= MIN_SILENCE_MILLIS || hasUnstoredId(set, known, member);
-            if (!id.equals(set.parts().self()) && suspected && included.test(member)) {
+            if (!id.equals(set.parts().self()) && suspected) {
                 MemberProbe.of(set, set.addressOf(member), operation)
                         .filter(found -> !ids.containsValue(found.id()) && isReplacement(set, found))
                         .ifPresent(found -> {
-                            set.format().checkJoining(found.host(), found.status());
-                            if (found.isFree()) {
-                                LogEvent.log(
-                                        LOG.atWarn(),
-                                        20_001_001,
-                                        "Member {host} has no data and will be resynced",
-                                        found.host());
-                            }
+                            checkJoining(set, found);
                             ids.put(number, found.id());
                         });
             }
         });
         return ids.equals(known.ids()) ? Optional.empty() : Optional.of(new KnownSet(known.config(), ids));
+    }
+
+    /** Throws if a replacement does not support the data format, and otherwise logs its resync. */
+    static void checkJoining(ReplicaSet set, MemberProbe found) {
+        set.format().checkJoining(found.host(), found.status());
+        if (found.isFree()) {
+            LogEvent.log(LOG.atWarn(), 20_001_001, "Member {host} has no data and will be resynced", found.host());
+        }
     }
 
     /** Whether the Raft group has another member at this host, as after an {@link InterimResync}. */
@@ -59,7 +58,7 @@ final class MemberReplacement {
                         && known.member(other.id()).isEmpty());
     }
 
-    private static boolean isReplacement(ReplicaSet set, MemberProbe found) {
+    static boolean isReplacement(ReplicaSet set, MemberProbe found) {
         // A member that restarts during an initial sync is REMOVED until a leader contacts it.
         boolean unconfigured = found.state() == MemberState.STARTUP2 || found.state() == MemberState.REMOVED;
         return found.isFree()

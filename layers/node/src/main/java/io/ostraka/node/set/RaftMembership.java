@@ -126,13 +126,41 @@ final class RaftMembership {
         return true;
     }
 
-    /** Adds a voter whose ID is not stored yet, unless the Raft group has it already. Runs on an interim leader. */
-    void addVoter(RaftGroup raft, UUID id, SetConfig.Member member, Operation operation) {
-        List<RaftMember> next = new ArrayList<>(raft.members());
-        if (next.stream().noneMatch(present -> present.id().equals(id))) {
-            next.add(raftMember(id, member));
-            join(member, id, raft, Optional.empty(), operation);
-            var _ = change(raft, next, /* adds= */ true, operation);
+    boolean isChanging() {
+        return following.isLocked();
+    }
+
+    /**
+     * Gives a member's vote to the ID that now runs at its address. Runs on an interim leader. The former ID is removed at
+     * once, because it would raise the majority that the new one needs for its election.
+     */
+    void replaceVoter(RaftGroup raft, KnownSet known, SetConfig.Member member, UUID id, Operation operation) {
+        awaitTurn(following, operation);
+        try {
+            List<RaftMember> next = new ArrayList<>(raft.members());
+            if (raft.control().isInterimLeader()
+                    && next.stream().noneMatch(present -> present.id().equals(id))) {
+                raft.control().setConfiguredMembers(known.ids().values());
+                next.add(raftMember(id, member));
+                join(member, id, raft, Optional.empty(), operation);
+                if (!change(raft, next, /* adds= */ true, operation)) {
+                    return;
+                }
+            }
+            Optional<RaftMember> former = next.stream()
+                    .filter(other -> !other.id().equals(id)
+                            && !other.id().equals(set.parts().self()))
+                    .filter(other -> known.member(other.id())
+                            .map(SetConfig.Member::host)
+                            .orElse(other.address())
+                            .equals(member.host()))
+                    .findFirst();
+            if (former.isPresent() && raft.control().isInterimLeader()) {
+                next.remove(former.get());
+                var _ = change(raft, next, /* adds= */ false, operation);
+            }
+        } finally {
+            following.unlock();
         }
     }
 

@@ -365,7 +365,9 @@ public final class ReplicaSet {
         if (group.leadership().isPresent()) {
             return self().map(SetConfig.Member::host);
         }
-        Optional<UUID> leader = raft().flatMap(RaftGroup::leader).filter(id -> !id.equals(parts.self()));
+        Optional<UUID> leader = raft().filter(raft -> !raft.control().followsInterimLeader())
+                .flatMap(RaftGroup::leader)
+                .filter(id -> !id.equals(parts.self()));
         return leader.flatMap(id -> known().flatMap(known -> known.member(id)))
                 .filter(SetConfig.Member::isElectable)
                 .map(SetConfig.Member::host);

@@ -430,8 +430,7 @@ public final class SetChanges {
     /** Continues an unfinished change, and resyncs members that have lost their data. Runs on the primary. */
     public void followAgain(Operation operation) {
         Optional<KnownSet> known = set.known();
-        Optional<KnownSet> replaced =
-                known.flatMap(present -> MemberReplacement.find(set, present, _ -> true, operation));
+        Optional<KnownSet> replaced = known.flatMap(present -> MemberReplacement.find(set, present, operation));
         if (known.isEmpty() || !changing.tryLock()) {
             return;
         }

@@ -3,6 +3,8 @@ package io.ostraka.replication.raft;
 import io.ostraka.core.time.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ final class Candidacy {
     private volatile long frozenUntil;
     private volatile boolean maintenance;
     private volatile @Nullable TermIndex missedEntry;
+    private volatile long primaryTerm = -1;
 
     Candidacy(Clock clock, BooleanSupplier canLead) {
         this.clock = clock;
@@ -40,6 +43,26 @@ final class Candidacy {
 
     boolean isElectable() {
         return !isFrozen() && canLead.getAsBoolean();
+    }
+
+    boolean mayBePrimary(RaftServer.Division division) {
+        boolean onlyVoter = division.getRaftConf().getAllPeers().size() == 1;
+        return !hasPriorityZero(division) && (onlyVoter || !isFrozen());
+    }
+
+    void recordPrimary(long term) {
+        primaryTerm = term;
+    }
+
+    /** Whether this leader is an {@link InterimLeader}. A primary that is frozen for its step-down is not. */
+    boolean isInterim(RaftServer.Division division) {
+        return hasPriorityZero(division)
+                || (primaryTerm != division.getInfo().getCurrentTerm() && !mayBePrimary(division));
+    }
+
+    private static boolean hasPriorityZero(RaftServer.Division division) {
+        RaftPeer self = division.getRaftConf().getPeer(division.getId());
+        return self != null && self.getPriority() == 0;
     }
 
     /** Records that an electable candidate lacks this member's last entry. The record expires with the next entry. */

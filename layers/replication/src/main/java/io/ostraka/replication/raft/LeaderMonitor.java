@@ -4,11 +4,13 @@ import io.ostraka.core.memory.RestartingLoop;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -32,10 +34,17 @@ final class LeaderMonitor implements AutoCloseable {
     private final LongSupplier configuredMillis;
     private final AtomicReference<@Nullable Contact> last = new AtomicReference<>();
     private final AtomicBoolean probing = new AtomicBoolean();
+    private final Runnable onChange;
+
+    /** The term whose leader has reported that it is an {@link InterimLeader}, or -1. */
+    private final AtomicLong interimTerm = new AtomicLong(-1);
+
     private final Thread thread;
     private volatile boolean closed;
 
-    LeaderMonitor(String name, RaftServer server, RaftContext context, LongSupplier configuredMillis) {
+    LeaderMonitor(
+            String name, RaftServer server, RaftContext context, LongSupplier configuredMillis, Runnable onChange) {
+        this.onChange = onChange;
         this.server = server;
         this.context = context;
         this.configuredMillis = configuredMillis;
@@ -52,6 +61,10 @@ final class LeaderMonitor implements AutoCloseable {
     void received(AppendEntriesRequestProto request) {
         if (request.getServerRequest().getTimeoutMs() > 0) {
             context.election().receivedFromLeader(request.getServerRequest().getTimeoutMs());
+            long term = request.getServerRequest().getToLeader() ? request.getLeaderTerm() : -1;
+            if (interimTerm.getAndSet(term) != term) {
+                onChange.run();
+            }
         }
         last.set(new Contact(
                 AppendEntriesRequestProto.newBuilder()
@@ -61,6 +74,17 @@ final class LeaderMonitor implements AutoCloseable {
                         .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                         .build(),
                 context.clock().nanos()));
+    }
+
+    /** Whether another member leads but is not primary. Earlier releases do not report that, so priority 0 also counts. */
+    boolean isInterim(RaftServer.Division division) {
+        RaftPeerId id = division.getInfo().getLeaderId();
+        if (id == null || id.equals(division.getId())) {
+            return false;
+        }
+        RaftPeer leader = division.getRaftConf().getPeer(id);
+        return interimTerm.get() == division.getInfo().getCurrentTerm()
+                || (leader != null && leader.getPriority() == 0);
     }
 
     /** Whether this member has stopped waiting for its last leader, or had none. */

@@ -90,7 +90,7 @@ final class MemberRpc implements RaftServerRpc {
             voters.record(voter, false);
             throw e;
         }
-        voters.record(voter, true);
+        voters.record(voter, !RaftMessages.isFromWrongRecipient(received));
         ByteString reply = RaftMessages.checked(received);
         extendFirstElection(2 * TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - start));
         return RequestVoteReplyProto.parseFrom(reply);

@@ -166,7 +166,9 @@ final class PipelinedAppender implements LogAppender {
             // Without a previous entry, a heartbeat proves nothing about the follower's log.
             request.setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                     .getServerRequestBuilder()
-                    .setTimeoutMs(context.election().millis(delay));
+                    .setTimeoutMs(context.election().millis(delay))
+                    // Ratis uses this field only in client requests.
+                    .setToLeader(context.candidacy().isInterim(getServer()));
             AppendEntriesReplyProto reply = getServerRpc().appendEntries(request.build());
             // Ratis gives up adding a member that does not reply, and must also give up on one that accepts no data.
             if (progressing || !getLeaderState().isFollowerBootstrapping(follower)) {

@@ -23,11 +23,20 @@ public final class RaftControl {
     private final RaftServer.Division division;
     private final ElectionTimeout election;
     private final RaftRequestHandler requests;
+    private final Candidacy candidacy;
+    private final LeaderMonitor monitor;
 
-    RaftControl(RaftServer.Division division, ElectionTimeout election, RaftRequestHandler requests) {
+    RaftControl(
+            RaftServer.Division division,
+            ElectionTimeout election,
+            RaftRequestHandler requests,
+            Candidacy candidacy,
+            LeaderMonitor monitor) {
         this.division = division;
         this.election = election;
         this.requests = requests;
+        this.candidacy = candidacy;
+        this.monitor = monitor;
     }
 
     /** Returns the milliseconds since each follower's last reply. Empty unless this member is the leader. */
@@ -55,10 +64,23 @@ public final class RaftControl {
         return requests.canWinElection(division);
     }
 
-    /** Whether this member leads and has applied all earlier terms, but can never be primary. */
-    public boolean leadsWithPriorityZero() {
-        var self = division.getRaftConf().getPeer(division.getId());
-        return division.getInfo().isLeaderReady() && self != null && self.getPriority() == 0;
+    /** Whether this member leads and has applied all earlier terms, but is frozen or has priority 0. */
+    public boolean isInterimLeader() {
+        return division.getInfo().isLeaderReady() && candidacy.isInterim(division);
+    }
+
+    /** Whether another member leads, but is frozen or has priority 0. */
+    public boolean followsInterimLeader() {
+        return monitor.isInterim(division);
+    }
+
+    /** Stands for election even if frozen, so that an electable member can catch up. Never replaces a primary. */
+    public void standAsInterimLeader() throws IOException {
+        var last = RatisInternals.lastEntry(division);
+        if (last != null) {
+            candidacy.recordMissed(last);
+            requests.replaceInterimLeader(division);
+        }
     }
 
     /** Whether a leader is replicating to this member, but has not yet made it part of the group. */

@@ -181,7 +181,8 @@ public final class RaftGroup implements ReplicaGroup {
                 groupId, all.stream().map(RaftMember::peer).toList())));
         server = builder.build();
         client = new RatisClient(server, groupId);
-        monitor = new LeaderMonitor(settings.name(), server, context, settings.electionTimeoutMillis());
+        monitor = new LeaderMonitor(
+                settings.name(), server, context, settings.electionTimeoutMillis(), () -> onEvents(this::tell));
         requests = new RaftRequestHandler(server, context, monitor);
         batches = new BatchSubmitter(
                 client,
@@ -464,11 +465,12 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Leads once an entry of its own is applied: then everything before it is, too. */
     private void begin() {
-        if (!mayBePrimary(division())) {
+        if (!candidacy.mayBePrimary(division())) {
             leadAsInterim(division());
             return;
         }
         Leadership next = new Leadership(incarnation, info().getCurrentTerm());
+        candidacy.recordPrimary(next.term());
         try {
             votes.note(next.term(), peerId.toString()); // a member that is the only one asks nobody for a vote
         } catch (IOException failed) {
@@ -502,17 +504,10 @@ public final class RaftGroup implements ReplicaGroup {
         batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)), 0);
     }
 
-    private boolean mayBePrimary(RaftServer.Division division) {
-        var configuration = division.getRaftConf();
-        RaftPeer self = configuration.getPeer(peerId);
-        boolean onlyVoter = configuration.getAllPeers().size() == 1;
-        return (self == null || self.getPriority() > 0) && (onlyVoter || !candidacy.isFrozen());
-    }
-
     private void leadAsInterim(RaftServer.Division division) {
         InterimLeader interim = new InterimLeader(division, election, settings.times());
         Thread.startVirtualThread(() -> {
-            interim.handOver(() -> mayBePrimary(division));
+            interim.handOver(() -> candidacy.mayBePrimary(division));
             onEvents(() -> {
                 if (interim.isLeader()) {
                     begin();
@@ -615,7 +610,7 @@ public final class RaftGroup implements ReplicaGroup {
     }
 
     public RaftControl control() {
-        return new RaftControl(division(), election, requests);
+        return new RaftControl(division(), election, requests, candidacy, monitor);
     }
 
     /**

@@ -25,6 +25,9 @@ final class RaftMessages {
     /** Lists a checkpoint's tables. The reply lists those that the follower has. Earlier releases reject it. */
     static final byte RESUME = 5;
 
+    /** Starts the error of a member that has received another member's request. */
+    static final String WRONG_RECIPIENT = "this is member ";
+
     static final byte OK = 0;
     private static final byte FAILED = 1;
 
@@ -44,6 +47,10 @@ final class RaftMessages {
 
     static boolean isOk(byte[] reply) {
         return reply.length > 0 && reply[0] == OK;
+    }
+
+    static boolean isFromWrongRecipient(byte[] reply) throws IOException {
+        return !isOk(reply) && body(reply).toStringUtf8().contains(WRONG_RECIPIENT);
     }
 
     static ByteString body(byte[] message) throws IOException {

@@ -97,7 +97,7 @@ final class RaftRequestHandler {
     private void checkRecipient(RaftRpcRequestProto header) throws IOException {
         RaftPeerId recipient = RaftPeerId.valueOf(header.getReplyId());
         if (!recipient.equals(server.getId())) {
-            throw new IOException("this is member " + server.getId() + ", not " + recipient);
+            throw new IOException(RaftMessages.WRONG_RECIPIENT + server.getId() + ", not " + recipient);
         }
     }
 
@@ -133,6 +133,7 @@ final class RaftRequestHandler {
         }
         if (request.getPreVote()
                 && !reply.getServerReply().getSuccess()
+                && leader.isInterim(division)
                 && handover.recordPreVote(division, candidate)) {
             replaceInterimLeader(division);
         }
@@ -140,10 +141,14 @@ final class RaftRequestHandler {
     }
 
     /** Starts an election as if the leader had handed over. Ratis ignores this once the term of the last entry has ended. */
-    private void replaceInterimLeader(RaftServer.Division division) throws IOException {
+    void replaceInterimLeader(RaftServer.Division division) throws IOException {
         RaftPeerId interim = division.getInfo().getLeaderId();
         var last = RatisInternals.lastEntry(division);
-        if (interim != null && last != null && context.candidacy().mayRequestVotes(last) && !rpc.isIsolated(division)) {
+        if (interim != null
+                && last != null
+                && leader.isInterim(division)
+                && context.candidacy().mayRequestVotes(last)
+                && !rpc.isIsolated(division)) {
             var _ = startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(
                             RaftMessages.header(division.getMemberId().getGroupId(), interim, division.getId()))

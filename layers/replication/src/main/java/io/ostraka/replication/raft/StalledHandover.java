@@ -7,7 +7,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Detects on a follower that a leader with priority 0 cannot reach an electable member, which keeps requesting pre-votes.
+ * Detects on a follower that an {@link InterimLeader} cannot reach an electable member, which keeps requesting pre-votes.
  * There is no primary until a member that reaches both replaces that leader. Thread-safe.
  */
 @NullMarked
@@ -23,17 +23,11 @@ final class StalledHandover {
         this.context = context;
     }
 
-    /** Records a pre-vote request, and returns whether this member should start an election. */
+    /** Records a pre-vote request under an interim leader, and returns whether this member should start an election. */
     boolean recordPreVote(RaftServer.Division division, RaftPeerId candidateId) {
         var info = division.getInfo();
-        RaftPeerId leaderId = info.getLeaderId();
-        if (!info.isFollower() || leaderId == null) {
-            return false;
-        }
-        RaftPeer leader = division.getRaftConf().getPeer(leaderId);
         RaftPeer candidate = division.getRaftConf().getPeer(candidateId);
-        return leader != null
-                && leader.getPriority() == 0
+        return info.isFollower()
                 && candidate != null
                 && candidate.getPriority() > 0
                 && isOverdue(info.getCurrentTerm());

@@ -72,9 +72,9 @@ class PriorityElectionTest extends RaftFixture {
 
     private Node stopFirstAndAwaitInterimLeader() throws Exception {
         first.stop();
-        until(() -> second.group.control().leadsWithPriorityZero()
-                || third.group.control().leadsWithPriorityZero());
-        return second.group.control().leadsWithPriorityZero() ? second : third;
+        until(() -> second.group.control().isInterimLeader()
+                || third.group.control().isInterimLeader());
+        return second.group.control().isInterimLeader() ? second : third;
     }
 
     private void restartFirstWithoutALinkTo(Node interim) throws Exception {
@@ -116,8 +116,10 @@ class PriorityElectionTest extends RaftFixture {
         failLeaderWhileThirdLags();
         until(handingOver::get);
         assertThat(second.group.leadership()).isEmpty();
+        until(() -> third.group.control().followsInterimLeader());
         second.group.setMaintenance(false);
         write(leader(List.of(second)), "after");
+        until(() -> !third.group.control().followsInterimLeader());
     }
 
     private void failLeaderWhileThirdLags() throws Exception {

@@ -13,6 +13,7 @@ import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.CuttingProxy;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.file.Directories;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -106,14 +108,7 @@ class MemberReplacementTest {
         List<Node> nodes = start(3);
         nodes.getFirst().close();
         List<Node> passives = nodes.subList(1, 3);
-        Awaiting.await(() -> passives.stream()
-                .anyMatch(node -> node.process()
-                        .member()
-                        .set()
-                        .raft()
-                        .orElseThrow()
-                        .control()
-                        .leadsWithPriorityZero()));
+        var _ = awaitInterimLeader(passives);
         passives.forEach(node -> assertThat(node.admin().run("{hello: 1}")).doesNotContainKey("primary"));
 
         Directories.delete(nodes.getFirst().directory());
@@ -150,6 +145,53 @@ class MemberReplacementTest {
                 members.start(Kind.ALONE, removed.directory(), primary.process().port());
         awaitReplacedPrimary(replacement);
         assertThat(data(replacement.client()).countDocuments()).isEqualTo(110);
+    }
+
+    @Test
+    @Tag("long")
+    void anEmptiedMemberThatIsPartitionedFromTheInterimLeaderBecomesPrimary() throws IOException {
+        List<Node> nodes = start(3);
+        nodes.getFirst().close();
+        Node interim = awaitInterimLeader(nodes.subList(1, 3));
+        try (CuttingProxy partition = new CuttingProxy()) {
+            partition.cut();
+            redirect(interim, nodes.getFirst(), partition.address());
+            Directories.delete(nodes.getFirst().directory());
+            Node emptied = members.restart(nodes.getFirst());
+            redirect(emptied, interim, partition.address());
+            awaitReplacedPrimary(emptied);
+            assertThat(data(emptied.client()).countDocuments()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void frozenMembersResyncAnEmptiedOne() throws IOException {
+        List<Node> nodes = start(3);
+        nodes.subList(1, 3).forEach(node -> node.admin().run("{replSetFreeze: 600}"));
+        nodes.getFirst().close();
+        Directories.delete(nodes.getFirst().directory());
+        Node emptied = members.restart(nodes.getFirst());
+        awaitReplacedPrimary(emptied);
+        assertThat(data(emptied.client()).countDocuments()).isEqualTo(100);
+    }
+
+    private static void redirect(Node from, Node to, String address) {
+        from.process().member().set().moved(Map.of(to.process().member().stamp().memberId(), address));
+    }
+
+    private static Node awaitInterimLeader(List<Node> nodes) {
+        List<Node> leaders = new ArrayList<>();
+        Awaiting.await(() -> leaders.addAll(nodes.stream()
+                .filter(node -> node.process()
+                        .member()
+                        .set()
+                        .raft()
+                        .orElseThrow()
+                        .control()
+                        .isInterimLeader())
+                .toList()));
+        return leaders.getFirst();
     }
 
     private static void awaitReplacedPrimary(Node node) {
