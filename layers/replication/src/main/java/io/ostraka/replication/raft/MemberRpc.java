@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -33,10 +34,13 @@ final class MemberRpc implements RaftServerRpc {
     private final RaftContext context;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final VoterReachability voters = new VoterReachability();
+    private final ElectionBackoff backoff;
+    private final Set<RaftPeerId> pendingVoters = ConcurrentHashMap.newKeySet();
 
     MemberRpc(RaftServer server, RaftContext context) {
         this.server = server;
         this.context = context;
+        backoff = new ElectionBackoff(context.times(), context.clock());
     }
 
     @Override
@@ -75,25 +79,50 @@ final class MemberRpc implements RaftServerRpc {
                 RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
         JointConfiguration.leaveAsCandidate(server.getDivision(group), request.getPreVote());
         // Under Ratis's own pause, a member whose timeout expires stays a candidate that never requests votes again.
-        if (!context.candidacy().mayRequestVotes(TermIndex.valueOf(request.getCandidateLastEntry()))) {
+        if (backoff.mustWait(request)
+                || !context.candidacy().mayRequestVotes(TermIndex.valueOf(request.getCandidateLastEntry()))) {
             throw new IOException("This member does not currently stand for election");
+        }
+        long extended = backoff.millis(request);
+        if (extended > 0) {
+            extendElection(server.getDivision(group), extended);
         }
         if (!request.getPreVote()) {
             context.votes().note(request.getCandidateTerm(), server.getId().toString());
         }
         long start = context.clock().nanos();
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        if (!pendingVoters.add(voter) && request.getPreVote()) {
+            // Each round would open another connection, and a busy host would finish none of the TLS handshakes.
+            extendFirstElection(context.times().electionMin());
+        }
         byte[] received;
         try {
-            received = send(RaftMessages.VOTE, voter, request);
+            received = send(RaftMessages.VOTE, voter, request, request.getPreVote() ? 0 : extended);
         } catch (IOException e) {
             voters.record(voter, false);
             throw e;
+        } finally {
+            pendingVoters.remove(voter);
         }
         voters.record(voter, !RaftMessages.isFromWrongRecipient(received));
         ByteString reply = RaftMessages.checked(received);
         extendFirstElection(2 * TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - start));
         return RequestVoteReplyProto.parseFrom(reply);
+    }
+
+    void recordGranted(RequestVoteRequestProto request) {
+        backoff.recordGranted(request);
+    }
+
+    /** Extends a candidate's next rounds. Only the timeout of Ratis's first election can change at run time. */
+    private void extendElection(RaftServer.Division division, long millis) {
+        synchronized (division) {
+            if (division.getInfo().isCandidate()) {
+                raiseFirstElectionTimeout(millis);
+                RatisInternals.useFirstElectionTimeout(division);
+            }
+        }
     }
 
     /** Whether this member is not frozen, and can connect to a majority as far as it knows. */
@@ -127,9 +156,12 @@ final class MemberRpc implements RaftServerRpc {
     }
 
     /** The short timeout before the first leader would end each election before distant votes arrive. */
-    synchronized void extendFirstElection(long millis) {
-        RaftConfig.raiseFirstElectionTimeout(
-                server.getProperties(), Math.min(millis, context.times().electionMin()));
+    void extendFirstElection(long millis) {
+        raiseFirstElectionTimeout(Math.min(millis, context.times().electionMin()));
+    }
+
+    private synchronized void raiseFirstElectionTimeout(long millis) {
+        RaftConfig.raiseFirstElectionTimeout(server.getProperties(), millis);
     }
 
     @Override
@@ -149,16 +181,16 @@ final class MemberRpc implements RaftServerRpc {
     }
 
     private ByteString call(byte kind, RaftRpcRequestProto header, AbstractMessage request) throws IOException {
-        return RaftMessages.checked(send(kind, RaftPeerId.valueOf(header.getReplyId()), request));
+        return RaftMessages.checked(send(kind, RaftPeerId.valueOf(header.getReplyId()), request, 0));
     }
 
-    private byte[] send(byte kind, RaftPeerId to, AbstractMessage request) throws IOException {
+    private byte[] send(byte kind, RaftPeerId to, AbstractMessage request, long minTimeoutMillis) throws IOException {
         return context.transport()
                 .call(
                         RaftMember.idOf(to),
                         address(to),
                         RaftMessages.encode(kind, request),
-                        context.election().requestMillis(to));
+                        Math.max(minTimeoutMillis, context.election().requestMillis(to)));
     }
 
     RaftTransport.Channel open(RaftPeerId member) throws IOException {

@@ -124,6 +124,9 @@ final class RaftRequestHandler {
             // The candidate has missed its demotion, which Ratis takes for a removal, or is being added again.
             reply = reply.toBuilder().setShouldShutdown(false).build();
         }
+        if (reply.getServerReply().getSuccess()) {
+            rpc.recordGranted(request);
+        }
         if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
             context.votes()
                     .note(

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -38,6 +39,15 @@ final class RatisInternals {
         call(state, "grantVote", candidate);
         call(state, "persistMetadata");
         return true;
+    }
+
+    /** Makes a candidate use the timeout of the first election, until it leads or follows. */
+    static void useFirstElectionTimeout(RaftServer.Division division) {
+        try {
+            ((AtomicBoolean) Objects.requireNonNull(RaftControl.read(division, "firstElectionSinceStartup"))).set(true);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis times elections in another way", e);
+        }
     }
 
     /** Stops the election timer without waiting for its thread. */

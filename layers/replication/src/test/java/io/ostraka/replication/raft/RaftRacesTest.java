@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -103,6 +104,26 @@ class RaftRacesTest extends RaftFixture {
         };
         setMembers(leader, leader.member(), added.member());
         assertThat(sizes).isNotEmpty().doesNotContain(0);
+    }
+
+    @Test
+    @Tag("long")
+    void anElectionSucceedsAlthoughVotesTakeLongerThanTheElectionTimeout() throws Exception {
+        times = RaftTimes.DEFAULT;
+        electionTimeout = 600_000;
+        List<Node> all = three();
+        Node failed = leader(all);
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.VOTE
+                    && !RequestVoteRequestProto.parseFrom(RaftMessages.body(request))
+                            .getPreVote()) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2 * times.electionMax()));
+            }
+            return request;
+        };
+        failed.stop();
+        electionTimeout = 1;
+        assertThat(leader(all)).isNotSameAs(failed);
     }
 
     @Test
