@@ -202,7 +202,10 @@ final class EntryApplier extends BaseStateMachine {
         }
         try {
             if (!retention.defersCheckpoint(at.getIndex())) {
-                checkpoints.take(at, state::save);
+                checkpoints.take(at, directory -> {
+                    state.save(directory);
+                    kept.saveIn(directory);
+                });
                 RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
                 checkpoints.deleteOld();
                 purging = log.purge(retention.truncationIndex(at.getIndex()));

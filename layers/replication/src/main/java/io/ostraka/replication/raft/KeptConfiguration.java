@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
 final class KeptConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KeptConfiguration.class);
     private static final String FILE = "configuration";
+
+    /** Outlives the log that a checkpoint replaces, even if both other files are older copies. Optional. */
+    private static final String CHECKPOINT_FILE = "ostraka.configuration";
 
     private final Path folder;
     private final UUID incarnation;
@@ -45,40 +49,73 @@ final class KeptConfiguration {
                 .setConfigurationEntry(configuration)
                 .build();
         try {
-            CheckedFile.replace(
-                    folder.resolve(FILE),
-                    incarnation + " " + Base64.getEncoder().encodeToString(entry.toByteArray()));
+            write(folder.resolve(FILE), entry);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }
 
+    /** Adds the last applied configuration to a new checkpoint. */
+    void saveIn(Path checkpoint) {
+        try {
+            Optional<LogEntryProto> kept = read(folder.resolve(FILE));
+            if (kept.isPresent()) {
+                write(checkpoint.resolve(CHECKPOINT_FILE), kept.get());
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void write(Path file, LogEntryProto entry) throws IOException {
+        CheckedFile.replace(file, incarnation + " " + Base64.getEncoder().encodeToString(entry.toByteArray()));
+    }
+
     /**
-     * Puts Ratis's file back where it is not what was kept here. That also takes back one configuration if this member died
-     * between the two writes; the log still has it.
+     * Restores both files from the newest intact copy. With an older configuration, this member could elect itself
+     * without a majority.
      *
-     * @throws RaftFailure if neither file can be read
+     * @throws RaftFailure if no copy can be read
      */
     void restore() throws IOException {
         Path theirs = folder.resolve(incarnation.toString()).resolve("current").resolve("raft-meta.conf");
         Optional<LogEntryProto> there = Files.exists(theirs) ? parse(Files.readAllBytes(theirs)) : Optional.empty();
-        Optional<LogEntryProto> kept = read();
-        if (kept.isPresent() && !kept.equals(there)) {
-            LogEvent.log(
-                    LOG.atWarn(),
-                    20_000_022,
-                    "{file} is damaged or incomplete; restoring it from {source}",
-                    theirs,
-                    FILE);
-            Files.write(theirs, kept.get().toByteArray());
-        } else if (kept.isEmpty() && there.isEmpty() && Files.exists(theirs)) {
-            throw new RaftFailure(
-                    theirs + " is damaged, and there is no second copy of it. " + RaftFailure.FILL_AGAIN, null);
+        Optional<LogEntryProto> kept = read(folder.resolve(FILE));
+        Optional<LogEntryProto> newest = kept;
+        for (Checkpoints.Checkpoint checkpoint : Checkpoints.list(folder.resolve(incarnation.toString(), "sm"))) {
+            newest = newer(newest, read(checkpoint.path().resolve(CHECKPOINT_FILE)));
+        }
+        // Damage to Ratis's file can change its position or its members, but hardly both.
+        if (!there.map(LogEntryProto::getConfigurationEntry).equals(newest.map(LogEntryProto::getConfigurationEntry))) {
+            newest = newer(newest, there);
+        }
+        if (newest.isEmpty()) {
+            if (Files.exists(theirs)) {
+                throw RaftFailure.damaged(theirs, "is damaged, and there is no second copy of it");
+            }
+            return;
+        }
+        if (!newest.equals(there)) {
+            logRestore(theirs);
+            Files.write(theirs, newest.get().toByteArray());
+        }
+        if (!newest.equals(kept)) {
+            logRestore(folder.resolve(FILE));
+            write(folder.resolve(FILE), newest.get());
         }
     }
 
-    private Optional<LogEntryProto> read() throws IOException {
-        Path file = folder.resolve(FILE);
+    private static Optional<LogEntryProto> newer(Optional<LogEntryProto> known, Optional<LogEntryProto> other) {
+        return other.filter(entry ->
+                        known.isEmpty() || TermIndex.valueOf(entry).compareTo(TermIndex.valueOf(known.get())) > 0)
+                .or(() -> known);
+    }
+
+    private static void logRestore(Path file) {
+        LogEvent.log(LOG.atWarn(), 20_000_022, "{file} is damaged or outdated; restoring it from another copy", file);
+    }
+
+    private Optional<LogEntryProto> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
         }

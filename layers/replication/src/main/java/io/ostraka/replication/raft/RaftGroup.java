@@ -131,7 +131,7 @@ public final class RaftGroup implements ReplicaGroup {
         peerId = RaftPeerId.valueOf(settings.self().toString());
         Path directory = settings.folder().resolve(incarnation.toString());
         if (reopened) {
-            votes.check(directory);
+            votes.check(directory, settings.state().highestApplied());
             configuration.restore();
             LogRecovery.run(directory, incarnation, settings.state());
         } else if (members.filter(this::isAlone).isPresent()) {

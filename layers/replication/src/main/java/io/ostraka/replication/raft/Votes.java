@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.file.Durable;
+import io.ostraka.replication.LogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -76,14 +77,15 @@ final class Votes {
     }
 
     /**
-     * Compares what Ratis has kept with the last vote noted here.
+     * Compares what Ratis has kept with the last vote noted here, and with the term of the last applied entry.
      *
      * @throws RaftFailure if Ratis's file is damaged, older or gone
      */
-    void check(Path groupFolder) {
+    void check(Path groupFolder, LogPosition applied) {
         Path meta = groupFolder.resolve("current").resolve("raft-meta");
         boolean voted = last.incarnation().equals(incarnation) && last.term() != 0;
-        if (!voted && !Files.exists(meta)) {
+        long appliedTerm = applied.incarnation().equals(incarnation) ? applied.term() : 0;
+        if (!voted && appliedTerm == 0 && !Files.exists(meta)) {
             return; // this group has not voted yet
         }
         Properties kept = new Properties();
@@ -97,6 +99,10 @@ final class Votes {
             term = Long.parseLong(kept.getProperty("term", ""));
         } catch (NumberFormatException e) {
             throw damaged(meta, e);
+        }
+        if (term < appliedTerm) {
+            throw RaftFailure.damaged(
+                    meta, "is damaged or an older copy: it has term " + term + ", but the data has " + appliedTerm);
         }
         // A later term than the last vote's is known from others; to take one for later than it is does no harm.
         boolean other = term == last.term() && !last.candidate().equals(kept.getProperty("votedFor"));

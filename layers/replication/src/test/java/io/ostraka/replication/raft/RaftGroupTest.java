@@ -532,6 +532,49 @@ class RaftGroupTest extends RaftFixture {
         write(leader(List.of(only)), "with the one file left");
     }
 
+    @Test
+    @Tag("long")
+    void olderConfigurationFilesDoNotShrinkTheGroup() throws Exception {
+        kept = 0;
+        Node first = new Node(1);
+        first.create(List.of(first.member()));
+        write(leader(List.of(first)), "alone");
+        byte[] ours = Files.readAllBytes(file(first, "configuration"));
+        byte[] theirs = Files.readAllBytes(file(first, "raft-meta.conf"));
+        Node second = new Node(2);
+        second.create(List.of());
+        first.group.setMembers(List.of(first.member(), second.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        for (int i = 0; i < 12; i++) {
+            write(first, i + "x".repeat(1 << 20));
+        }
+        first.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        until(() -> !isThere(first, "log_0-"));
+        second.stop();
+        for (boolean both : List.of(true, false)) {
+            first.stop();
+            Files.write(file(first, "configuration"), ours);
+            if (both) {
+                Files.write(file(first, "raft-meta.conf"), theirs);
+            } else {
+                Files.delete(file(first, "ostraka.configuration")); // Earlier releases do not write it.
+            }
+            first.reopen();
+            assertThat(first.group.members()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aTermOlderThanTheDataIsRejected() throws Exception {
+        Node only = new Node(1);
+        only.create(List.of(only.member()));
+        write(leader(List.of(only)), "one");
+        only.stop();
+        only.state.write();
+        Files.delete(file(only, "votes"));
+        Files.writeString(file(only, "raft-meta"), "term=0\nvotedFor=\n");
+        assertThatThrownBy(only::reopen).hasMessageContainingAll("raft-meta", "older copy");
+    }
+
     private static boolean isThere(Node node, String file) {
         try (Stream<Path> all = Files.walk(node.folder)) {
             return all.anyMatch(each -> each.getFileName().toString().startsWith(file));
