@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 final class Fork {
     private static final String READY = "ostraka.ready";
     private static final String OK = "ok";
-    /** Seconds a child may take to accept connections. */
-    private static final int START_SECONDS = 120;
 
     private final Console console;
 
@@ -89,7 +87,8 @@ final class Fork {
 
     private ExitCode await(Process child, Path ready) throws IOException {
         try {
-            for (int tenths = 0; tenths < START_SECONDS * 10; tenths++) {
+            // Recovery takes time in proportion to the data, so only the child can tell that it has failed.
+            while (true) {
                 boolean gone = child.waitFor(100, TimeUnit.MILLISECONDS);
                 String fate = Files.readString(ready, StandardCharsets.UTF_8);
                 if (fate.equals(OK)) {
@@ -105,9 +104,7 @@ final class Fork {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        console.err()
-                .println("ERROR: child process does not accept connections after " + START_SECONDS
-                        + " s; terminating it");
+        console.err().println("ERROR: interrupted while waiting for the child process; terminating it");
         child.destroy();
         return ExitCode.FAILED;
     }

@@ -25,6 +25,7 @@ import io.ostraka.wire.common.ProcessHooks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -293,7 +294,11 @@ final class ServerCommand {
 
     private static void deletePid(Path path) {
         try {
-            Files.deleteIfExists(path);
+            // The path may be a device, or another server may have written its own ID since.
+            if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+                    && Files.readString(path).equals(ProcessHandle.current().pid() + "\n")) {
+                Files.delete(path);
+            }
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_038, "The pid file {path} cannot be deleted", path);
         }

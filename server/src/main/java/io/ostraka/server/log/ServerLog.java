@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The log of one program: set up once, rotated on demand, its last lines kept. Safe for many threads. */
@@ -66,12 +67,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
     public static ServerLog open(
             Optional<Path> file, boolean append, Rotation rotation, int verbosity, PrintStream terminal) {
         ServerLog log = new ServerLog(file, rotation, terminal);
-        file.ifPresent(path -> {
-            if (!append && Files.exists(path)) {
-                log.moveAside(path);
-            }
-            log.openFile(path);
-        });
+        log.reopen(!append);
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         UnsynchronizedAppenderBase<ILoggingEvent> appender = new UnsynchronizedAppenderBase<>() {
@@ -214,18 +210,27 @@ public final class ServerLog implements RecentLog, AutoCloseable {
 
     /** Closes the file and opens a new one, the old one moved aside unless somebody else does that. */
     public synchronized void rotate() {
+        reopen(rotation == Rotation.RENAME);
+    }
+
+    /** Keeps writing to the previous file if the new one cannot be opened. */
+    private void reopen(boolean rename) {
         if (file.isEmpty()) {
             return;
         }
-        try {
-            out.close();
-        } catch (IOException e) {
-            terminal.println("closing the log failed: " + e.getMessage());
-        }
-        if (rotation == Rotation.RENAME) {
+        if (rename && isRenamable(file.get())) {
             moveAside(file.get());
         }
+        OutputStream previous = out;
         openFile(file.get());
+        closeFile(previous);
+    }
+
+    /** Devices, pipes and directories stay in place, as do system links such as {@code /dev/stdout}. */
+    private static boolean isRenamable(Path file) {
+        Path path = file.toAbsolutePath().normalize();
+        return Files.isRegularFile(file)
+                && !(Files.isSymbolicLink(file) && (path.startsWith("/dev") || path.startsWith("/proc")));
     }
 
     @Override
@@ -243,13 +248,17 @@ public final class ServerLog implements RecentLog, AutoCloseable {
     @Override
     public synchronized void close() {
         writeQueued();
-        if (out != null) {
-            try {
-                out.close();
-            } catch (IOException e) {
-                terminal.println("closing the log failed: " + e.getMessage());
+        closeFile(out);
+        out = null;
+    }
+
+    private void closeFile(@Nullable OutputStream stream) {
+        try {
+            if (stream != null) {
+                stream.close();
             }
-            out = null;
+        } catch (IOException e) {
+            terminal.println("closing the log failed: " + e.getMessage());
         }
     }
 }

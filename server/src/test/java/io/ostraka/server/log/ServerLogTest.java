@@ -2,16 +2,21 @@ package io.ostraka.server.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 class ServerLogTest {
     @Test
@@ -37,6 +42,34 @@ class ServerLogTest {
             assertThat(terminal.toString(UTF_8))
                     .containsSubsequence("first", "second", "third")
                     .hasLineCount(3);
+        }
+    }
+
+    private static ServerLog logTo(Path file) {
+        return new ServerLog(
+                Optional.of(file),
+                ServerLog.Rotation.RENAME,
+                new PrintStream(new ByteArrayOutputStream(), true, UTF_8));
+    }
+
+    @Test
+    void rotatesOnlyRegularFilesAndSurvivesAFailure(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("log");
+        try (ServerLog log = logTo(file)) {
+            log.rotate();
+            Path moved = Files.move(file, directory.resolve("moved"));
+            Files.createDirectory(file);
+            assertThatThrownBy(log::rotate).hasMessageContaining("cannot be written");
+            assertThat(file).isDirectory();
+            log.write(event("first"));
+            assertThat(moved).content().contains("first");
+
+            Files.delete(file);
+            log.rotate();
+            log.write(event("second"));
+            assertThat(file).content().contains("second");
+            log.rotate();
+            assertThat(file).isEmptyFile();
         }
     }
 
