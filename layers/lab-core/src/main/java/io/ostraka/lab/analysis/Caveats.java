@@ -39,7 +39,7 @@ final class Caveats {
         }
         if (data.isLoggedByShards()) {
             notes.add(
-                    "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. "
+                    "The workload has entries from the log or profile of a shard. These count a query once on each shard that it reached, and can show one write as a read and a write by _id. They can omit joins and parts of transactions, so more of these may span shards than reported. "
                             + data.collection()
                                     .currentKey()
                                     .filter(key -> KeyRules.violation(key, data).isEmpty())

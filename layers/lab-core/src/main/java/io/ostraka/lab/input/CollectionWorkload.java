@@ -61,6 +61,7 @@ final class CollectionWorkload {
         } else if (!statement.isSampledJoin()) {
             QueryParser.parse(statement.name(), statement.body(), statement.command())
                     .map(query -> statement.isPerShard() ? query.withFlag(Query.Flag.PER_SHARD) : query)
+                    .map(query -> statement.isJoinRequest() ? query.withFlag(Query.Flag.JOIN_REQUEST) : query)
                     .ifPresent(query -> add(query, statement));
             if (statement.entry().get("durationMillis", statement.entry().get("millis")) instanceof BsonNumber millis) {
                 fastestMillis = Math.min(fastestMillis, millis.longValue());

@@ -50,6 +50,13 @@ final class IndirectUses {
         }
     }
 
+    boolean hasShardRequests(String database) {
+        return uses.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(database + ".")
+                        || entry.getKey().startsWith("."))
+                .anyMatch(entry -> entry.getValue().contains(IndirectUse.LOGGED_BY_SHARDS));
+    }
+
     private void addMerge(String database, @Nullable BsonValue merge) {
         if (!(merge instanceof BsonDocument options)) {
             addTarget(database, merge, IndirectUse.DEFAULT_MERGE);

@@ -13,11 +13,15 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.router.target.JoinFilters;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.jspecify.annotations.NullMarked;
 
 /** Turns the joins of a logged aggregation into queries on the collections that they read. */
@@ -33,7 +37,7 @@ final class JoinParser {
 
     static List<ForeignRead> parse(
             LogReader.Statement statement, Views views, Map<String, RawDocument> defaultCollations) {
-        if (statement.truncated()) {
+        if (statement.truncated() || foundNothingOnShard(statement)) {
             return List.of();
         }
         Optional<RawDocument> collation = QueryParser.collation(statement.body())
@@ -58,7 +62,7 @@ final class JoinParser {
                                     : collation,
                             Variables.NONE,
                             List.of(),
-                            QueryParser.readFlags(statement.command()),
+                            flags(statement),
                             Query.Assignments.NONE,
                             Optional.of(join));
                     return new ForeignRead(
@@ -67,6 +71,29 @@ final class JoinParser {
                             RawDocument.of(filter.example()).size() + shape.length());
                 })
                 .toList();
+    }
+
+    /** Ostraka does not mark a broadcast pipeline, but its profile shows the shards that had nothing to join. */
+    private static boolean foundNothingOnShard(LogReader.Statement statement) {
+        return statement.isPerShard()
+                && statement.command().containsKey("$ostraka")
+                && statement.entry().containsKey("cursorExhausted")
+                && statement.entry().get("nreturned") instanceof BsonNumber count
+                && count.longValue() == 0;
+    }
+
+    private static Set<Query.Flag> flags(LogReader.Statement statement) {
+        Set<Query.Flag> flags = new HashSet<>(QueryParser.readFlags(statement.command()));
+        // Only one shard records the merging part of a pipeline.
+        boolean merges = statement.body().getArray("pipeline", new BsonArray()).stream()
+                .anyMatch(stage -> stage.asDocument().containsKey("$mergeCursors"));
+        if (statement.isPerShard() && !merges) {
+            flags.add(Query.Flag.PER_SHARD);
+            if (BsonBoolean.TRUE.equals(statement.command().get("needsMerge"))) {
+                flags.add(Query.Flag.SPLIT_JOIN);
+            }
+        }
+        return Set.copyOf(flags);
     }
 
     /** Returns the joins of a read, including those in the views that it joins. */

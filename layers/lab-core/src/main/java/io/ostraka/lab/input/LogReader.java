@@ -64,6 +64,10 @@ public final class LogReader {
                             .anyMatch(info -> IndirectUses.isShardRequest(info.asDocument()));
         }
 
+        boolean isJoinRequest() {
+            return isPerShard() && BsonBoolean.FALSE.equals(command.get("fromMongos"));
+        }
+
         Statement repeatedIn(BsonDocument enclosing) {
             return new Statement(name, database, collection, body, enclosing, entry, truncated, true, weight);
         }
@@ -335,6 +339,8 @@ public final class LogReader {
                 repeated,
                 1 + omitted);
         partialTransactions |= truncated && !repeated && !parsed.isInsert() && command.containsKey("autocommit");
+        // A shard records only the statements that reached it.
+        partialTransactions |= command.containsKey("autocommit") && parsed.isPerShard();
         statements++;
         truncatedPipelines += truncated && name.equals("aggregate") ? 1 : 0;
         sink.accept(parsed);
@@ -365,6 +371,9 @@ public final class LogReader {
         Set<IndirectUse> uses = indirectUses.of(namespace);
         if (sampled && views.anyReads(namespace.collection())) {
             uses.add(IndirectUse.UNSAMPLED_VIEW);
+        }
+        if (workload.total() + workload.inserts() == 0 && indirectUses.hasShardRequests(namespace.database())) {
+            uses.add(IndirectUse.ABSENT_FROM_SHARD_LOG);
         }
         if (sampledByMongoDb) {
             uses.add(IndirectUse.UNSAMPLED_JOIN);

@@ -68,6 +68,10 @@ final class TransactionCollector {
         if (!command.containsKey("autocommit") || !command.isDocument("lsid") || !command.isNumber("txnNumber")) {
             return;
         }
+        // MongoDB runs a write without the shard key as a transaction in an internal session.
+        if (command.getDocument("lsid").containsKey("txnUUID")) {
+            return;
+        }
         OpenTransaction transaction = open.computeIfAbsent(
                 List.of(command.getDocument("lsid"), command.getNumber("txnNumber")),
                 _ -> new OpenTransaction(statement.database()));

@@ -48,6 +48,8 @@ public record Dataset(
         UNSAMPLED_JOIN,
         /** It is sharded, and its queries were recorded by shards, once on each that they reached. */
         LOGGED_BY_SHARDS,
+        /** Shards logged operations of its database, but none on it, so it may be on another shard. */
+        ABSENT_FROM_SHARD_LOG,
         /** Many operations that use it, or may use it, were logged without their filters. */
         INCOMPLETELY_LOGGED
     }
@@ -55,6 +57,9 @@ public record Dataset(
     /** Returns whether shards recorded queries. A profile of updates and deletes alone has no shard versions to show it. */
     public boolean isLoggedByShards() {
         return indirectUses.contains(IndirectUse.LOGGED_BY_SHARDS)
+                || queries.stream()
+                        .anyMatch(query ->
+                                query.join().isPresent() && query.flags().contains(Query.Flag.PER_SHARD))
                 || (collection.currentKey().isPresent()
                         && !queries.isEmpty()
                         && queries.stream().allMatch(query -> query.flags().contains(Query.Flag.PER_SHARD)));

@@ -41,7 +41,11 @@ public record Query(
         /** A read from secondaries without a common snapshot, which cannot use a global index. */
         MAY_LAG,
         /** A request as a shard would record it, once on each shard that it reached. */
-        PER_SHARD
+        PER_SHARD,
+        /** A join in a pipeline that several shards ran and recorded. */
+        SPLIT_JOIN,
+        /** A read that a MongoDB shard sent to run a join. */
+        JOIN_REQUEST
     }
 
     /** Returns whether this is an upsert with {@code multi: true}, which needs the whole shard key. */

@@ -113,15 +113,22 @@ final class Advice {
         return sentences;
     }
 
-    /** Warns against replacing the current key on evidence that is biased against it. */
+    /** Warns against adopting a new key on the biased or incomplete evidence of a shard. */
     static Optional<String> shardLogWarning(Analysis analysis, Candidate candidate) {
         CollectionInfo collection = analysis.data().collection();
+        if (collection.isShardedBy(candidate.key()) || collection.isRefinedBy(candidate.key())) {
+            return Optional.empty();
+        }
+        String confirm =
+                "Confirm this with " + (collection.isTimeSeries() ? "the log of a router" : "configureQueryAnalyzer");
+        if (analysis.data().indirectUses().contains(Dataset.IndirectUse.ABSENT_FROM_SHARD_LOG)) {
+            return Optional.of(
+                    confirm
+                            + " before you set the key: the log or profile comes from a shard and has no operations on this collection, which may be on another shard.");
+        }
         return analysis.data().isLoggedByShards()
-                        && !collection.isShardedBy(candidate.key())
-                        && !collection.isRefinedBy(candidate.key())
                 ? Optional.of(
-                        "Confirm this with "
-                                + (collection.isTimeSeries() ? "the log of a router" : "configureQueryAnalyzer")
+                        confirm
                                 + " before you change the key: the log or profile of a shard can overstate the queries that the current key broadcasts.")
                 : Optional.empty();
     }

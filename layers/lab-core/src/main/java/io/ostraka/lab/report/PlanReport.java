@@ -108,9 +108,13 @@ public final class PlanReport extends Report {
                 ? Stream.of(
                         "with its global indexes, the busiest shard gets more requests than without sharding; shard it only if its data needs the space.")
                 : Stream.empty();
+        Stream<String> noQueries = collection.analysis().data().queries().isEmpty()
+                ? Stream.of("the key was chosen without queries, and may broadcast all of them.")
+                : Stream.empty();
         // Broadcasts are listed with their remedies.
         return Stream.of(
                         Advice.shardLogWarning(collection.analysis(), candidate).stream(),
+                        noQueries,
                         overload,
                         candidate.problems().stream()
                                 .filter(cost -> !cost.name().equals("scatter-gather"))
@@ -135,7 +139,7 @@ public final class PlanReport extends Report {
         describe(plan.locality().transactions(), "transactions")
                 .map(text -> plan.locality().partialTransactions()
                         ? text
-                                + " The real share can be much higher, because the input does not show all their statements."
+                                + " The real share can be much higher, because the input may not show all their statements."
                         : text)
                 .ifPresent(sentences::add);
         if (plan.sharded().stream()
@@ -241,6 +245,9 @@ public final class PlanReport extends Report {
                 .append("shard", true)
                 .append("key", choice.key().pattern());
         collection.colocateWith().ifPresent(leader -> json.append("colocateWith", leader.toString()));
+        if (PlanScript.doubt(plan, collection).isPresent()) {
+            json.append("unconfirmed", true);
+        }
         if (!choice.globalUnique().isEmpty()) {
             json.append("globalUniqueIndexes", true);
         }

@@ -46,7 +46,7 @@ final class PlanScript {
     }
 
     /** Returns why the key of a collection, or of the one that it would be colocated with, needs confirmation. */
-    private static Optional<String> doubt(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
+    static Optional<String> doubt(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
         return plan.sharded().stream()
                 .filter(each -> each.namespace().equals(collection.namespace())
                         || collection.colocateWith().equals(Optional.of(each.namespace())))

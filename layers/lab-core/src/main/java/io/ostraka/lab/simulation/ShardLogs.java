@@ -4,9 +4,11 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.model.Join;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Scenario;
+import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Estimates an application's queries from the logs or profiles of shards, which are biased against the current key. */
@@ -43,12 +46,12 @@ public final class ShardLogs {
         SplittableRandom random = new SplittableRandom(1);
         Map<Kind, Double> credits = new HashMap<>();
         List<Query> kept = new ArrayList<>();
-        for (Query query : data.queries()) {
+        for (Query query : withoutRequestsOfLoggedJoins(data.queries())) {
             Kind kind = new Kind(query.shape(), query.modified(), query.flags());
             // One write that a key breaks matters however rare it is, so the first of each kind stays.
             double credit =
                     credits.computeIfAbsent(kind, _ -> query.write() || kept.isEmpty() ? 0 : -random.nextDouble())
-                            + 1.0 / copies(query, routing, lookups);
+                            + 1.0 / copies(query, routing, lookups, shards);
             if (credit > 0) {
                 kept.add(query);
                 credit--;
@@ -58,7 +61,31 @@ public final class ShardLogs {
         return data.with(data.sample(), List.copyOf(kept));
     }
 
-    private static int copies(Query query, Routing routing, IndexedLookups lookups) {
+    /** MongoDB's shards record both a join and the reads that it sends to other shards. */
+    private static List<Query> withoutRequestsOfLoggedJoins(List<Query> queries) {
+        Set<List<String>> joined = queries.stream()
+                .flatMap(query -> query.join().stream())
+                .map(Join::foreignFields)
+                .filter(fields -> !fields.isEmpty())
+                .collect(Collectors.toSet());
+        return queries.stream()
+                .filter(query -> !query.flags().contains(Query.Flag.JOIN_REQUEST)
+                        || joined.stream().noneMatch(fields -> hasEqualities(query, fields)))
+                .toList();
+    }
+
+    private static boolean hasEqualities(Query query, List<String> fields) {
+        return fields.stream()
+                .allMatch(field -> FilterBounds.of(query.filter(), FieldPath.of(field), true)
+                        .intervals()
+                        .isPoints());
+    }
+
+    private static int copies(Query query, Routing routing, IndexedLookups lookups, int shards) {
+        if (query.join().isPresent()) {
+            // The shards of the source collection record a join.
+            return query.flags().contains(Query.Flag.SPLIT_JOIN) ? shards : 1;
+        }
         if (!query.flags().contains(Query.Flag.PER_SHARD)) {
             return 1;
         }

@@ -25,12 +25,13 @@ class SyncZonesTest {
               {key: {n: 1, e: 1}, name: 'n', global: {zone: 'EU'}}]}""");
             String plan = Files.writeString(
                             directory.resolve("plan.json"),
-                            "{collections: [{namespace: 'shop.users', shard: true, key: {n: 1}, globalUniqueIndexes: true}]}")
+                            "{collections: [{namespace: 'shop.users', shard: true, key: {n: 1}, globalUniqueIndexes: true, unconfirmed: true}]}")
                     .toString();
 
             assertThat(source.start("check", target, "--plan", plan, "--trial-port", "" + Side.port(2))
                             .exitsWith(1))
                     .contains("shop.users uses the zone 'EU'", "The plan replaces the zone ranges of shop.users")
+                    .contains("warning: The plan for shop.users was chosen from the log or profile of a shard")
                     .doesNotContain("Ostraka rejects");
 
             target.admin("{addShardToZone: 'shard1', zone: 'EU'}");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how logged operations count for one key. */
@@ -184,6 +185,53 @@ class WorkloadTest {
         assertThat(run.problems(run.bestKey())).doesNotContain("hot queries");
     }
 
+    private static String shardJoin(String options) {
+        return "{aggregate: 'owners', pipeline: [{$lookup: {from: 'c', localField: '_id', foreignField: 'owner', as: 'c'}}], shardVersion: {}, "
+                + options + "}\n";
+    }
+
+    /** Returns the ways in which one of four shards records four joins. */
+    static Stream<String> joinsOnAShard() {
+        String request = "{aggregate: 'c', pipeline: [{$match: {owner: 1}}], fromMongos: false, shardVersion: {}}\n";
+        String profiled = "{op: 'command', ns: 'shop.owners', cursorExhausted: true, command: "
+                + shardJoin("$ostraka: {}").strip();
+        return Stream.of(
+                (shardJoin("needsMerge: true") + request).repeat(4),
+                shardJoin("fromMongos: true") + request.repeat(4),
+                request.repeat(4),
+                profiled + ", nreturned: 1}\n" + (profiled + ", nreturned: 0}\n").repeat(3));
+    }
+
+    @ParameterizedTest
+    @MethodSource("joinsOnAShard")
+    void countsAJoinOnceInTheLogOfAShard(String entries) throws IOException {
+        LabRun run = analyze("v: 2", entries.repeat(30) + shardLog(SHARD_FIND, 280, 0), "ostraka", SHARDED);
+        assertThat(run.bestKey()).isEqualTo("{code: 'hashed'}");
+        assertThat(run.out()).contains("It sends 70% of the queries");
+    }
+
+    @Test
+    void aCollectionThatAShardOnlyJoinsNeedsConfirmation() throws IOException {
+        assertThat(analyze("v: 2", shardJoin("needsMerge: true"), "ostraka").out())
+                .contains("// Confirm this");
+    }
+
+    @Test
+    void aJoinOnTheMergingShardNeedsNoConfirmation() throws IOException {
+        String entry = shardJoin("fromMongos: true").replace("[", "[{$mergeCursors: {}}, ");
+        assertThat(analyze("v: 2", entry, "mongodb").out())
+                .contains("It sends 100%")
+                .doesNotContain("Confirm this");
+    }
+
+    @Test
+    void ignoresTheInternalTransactionsOfMongoDb() throws IOException {
+        String entry = "{find: 'c', filter: {code: 1}, txnNumber: 0, autocommit: false, lsid: {id: 1";
+        assertThat(analyze("v: 2", entry + "}}\n" + entry + ", txnUUID: 2}}", "mongodb")
+                        .out())
+                .contains("of the 1 logged transactions");
+    }
+
     @Test
     void changesAKeyOnlyOnTheEvidenceOfARouter() throws IOException {
         LabRun router = analyze("v: 2", shardLog("{find: 'c', filter: FILTER}", 40, 190), "ostraka", SHARDED);
@@ -200,16 +248,23 @@ class WorkloadTest {
         }
     }
 
-    @Test
-    void aPlanFromTheLogOfAShardNeedsConfirmation() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"c, The real share can be much higher", "other, may be on another shard"})
+    void aPlanFromTheLogOfAShardNeedsConfirmation(String logged, String warning) throws IOException {
         Files.write(
                 directory.resolve("c.json"),
                 IntStream.range(0, 1_000).mapToObj(i -> "{_id: " + i + "}").toList());
-        Path log = Files.writeString(directory.resolve("app.log"), shardLog(SHARD_FIND, 4, 1));
+        Path log = Files.writeString(
+                directory.resolve("app.log"),
+                "{find: '" + logged + "', shardVersion: {}, lsid: {id: 1}, txnNumber: 1, autocommit: false}");
         assertThat(LabRun.of("--database=shop", "--dump", directory, "--queries", log)
                         .out())
                 .containsSubsequence(
-                        "keysConfirmed = false", "if (keysConfirmed)", "reshardCollection", "Skipped shop.c");
+                        "keysConfirmed = false", "if (keysConfirmed)", "reshardCollection", "Skipped shop.c")
+                .containsIgnoringWhitespaces(warning);
+        assertThat(LabRun.of("--json", "--database=shop", "--dump", directory, "--queries", log)
+                        .out())
+                .contains("\"unconfirmed\": true");
     }
 
     @Tag("long")

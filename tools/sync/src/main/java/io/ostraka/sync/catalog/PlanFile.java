@@ -63,6 +63,9 @@ public final class PlanFile {
         if (listed.getDocument("key").isEmpty()) {
             throw new IllegalArgumentException(text(entry, "namespace") + " has an empty shard key");
         }
+        if (Bsons.flag(listed, "unconfirmed")) {
+            entry.put("unconfirmed", BsonBoolean.TRUE);
+        }
         return Bsons.merge(
                 entry,
                 doc(

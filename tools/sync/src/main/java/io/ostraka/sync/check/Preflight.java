@@ -79,6 +79,11 @@ public record Preflight(Sides sides, Findings findings) {
                         "The plan replaces the zone ranges of " + namespace
                                 + ", so its documents can leave their zones. To keep them, remove the collection from the plan.");
             }
+            if (flag(placement.fields(), "unconfirmed")) {
+                findings.warning(
+                        "The plan for " + namespace
+                                + " was chosen from the log or profile of a shard, which can favor a wrong key. Plan again with sampled queries or the log of a router.");
+            }
             if (placement.isSharded() && !sides.target().isSharded()) {
                 findings.error("The plan shards " + namespace + ", but the target is a replica set.");
             }
