@@ -116,7 +116,7 @@ final class Advice {
     /** Warns against adopting a new key on the biased or incomplete evidence of a shard. */
     static Optional<String> shardLogWarning(Analysis analysis, Candidate candidate) {
         CollectionInfo collection = analysis.data().collection();
-        if (collection.isShardedBy(candidate.key()) || collection.isRefinedBy(candidate.key())) {
+        if (collection.isShardedBy(candidate.key())) {
             return Optional.empty();
         }
         String confirm =

@@ -56,7 +56,7 @@ public final class PlanReport extends Report {
                 plan.unchanged().entrySet().stream()
                         .map(entry -> Formats.name(entry.getKey()) + ": " + entry.getValue() + ".")
                         .toList());
-        page.list("Warnings", each(PlanReport::warnings));
+        page.list("Warnings", each(this::warnings));
         page.list("Joins and transactions", locality());
         page.list("Global indexes", each(this::globalIndexes));
         page.list("Zones", plan.zoning().map(this::zones).stream().toList());
@@ -101,7 +101,7 @@ public final class PlanReport extends Report {
         return new Table("Recommendation", rows, Set.of(0, 1, 2));
     }
 
-    private static List<String> warnings(ShardedCollection collection) {
+    private List<String> warnings(ShardedCollection collection) {
         Candidate candidate = collection.choice().candidate();
         Stream<String> overload = collection.choice().load() > 1
                         && !collection.choice().globalUnique().isEmpty()
@@ -113,7 +113,7 @@ public final class PlanReport extends Report {
                 : Stream.empty();
         // Broadcasts are listed with their remedies.
         return Stream.of(
-                        Advice.shardLogWarning(collection.analysis(), candidate).stream(),
+                        PlanScript.doubt(plan, collection).stream(),
                         noQueries,
                         overload,
                         candidate.problems().stream()

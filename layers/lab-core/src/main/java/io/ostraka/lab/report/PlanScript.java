@@ -2,6 +2,7 @@ package io.ostraka.lab.report;
 
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.plan.DatabasePlan;
@@ -29,7 +30,7 @@ final class PlanScript {
                         "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
         if (plan.sharded().stream()
                 .anyMatch(collection -> doubt(plan, collection).isPresent())) {
-            lines.add("// Some keys were chosen from the log or profile of a shard. Set this to true to apply them.");
+            lines.add("// This plan rests on the log or profile of a shard. Set this to true to apply it.");
             lines.add("const keysConfirmed = false;");
         }
         if (plan.sharded().stream().anyMatch(DatabasePlan.ShardedCollection::zoned)) {
@@ -45,14 +46,17 @@ final class PlanScript {
         return lines;
     }
 
-    /** Returns why the key of a collection, or of the one that it would be colocated with, needs confirmation. */
+    /** Returns why a collection's steps need confirmation. Keys are chosen together, so one shard's log affects all. */
     static Optional<String> doubt(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
-        return plan.sharded().stream()
-                .filter(each -> each.namespace().equals(collection.namespace())
-                        || collection.colocateWith().equals(Optional.of(each.namespace())))
-                .flatMap(each ->
-                        Advice.shardLogWarning(each.analysis(), each.choice().candidate()).stream())
-                .findFirst();
+        boolean provisional = plan.sharded().stream()
+                .map(each -> each.analysis().data())
+                .anyMatch(data -> data.isLoggedByShards()
+                        || data.indirectUses().contains(Dataset.IndirectUse.ABSENT_FROM_SHARD_LOG));
+        return Advice.shardLogWarning(collection.analysis(), collection.choice().candidate())
+                .or(() -> provisional
+                        ? Optional.of(
+                                "Confirm this with sampled queries or the log of a router: the plan rests on the log or profile of a shard, which miscounts queries, joins and transactions.")
+                        : Optional.empty());
     }
 
     private static List<String> ifConfirmed(List<String> steps, String otherwise) {

@@ -400,4 +400,19 @@ class WorkloadTest {
         assertThat(analyze("prepareUnique: true", "{insert: 'c'}").out())
                 .containsSubsequence("collMod", "unique: true", "globalUniqueIndexes: true");
     }
+
+    @Test
+    void oneCollectionInTheLogOfAShardMakesTheWholePlanProvisional() throws IOException {
+        for (String name : List.of("c.json", "d.json")) {
+            Files.write(
+                    directory.resolve(name),
+                    IntStream.range(0, 1_000).mapToObj(i -> "{_id: " + i + "}").toList());
+        }
+        Path log = Files.writeString(
+                directory.resolve("app.log"),
+                "{find: 'c', shardVersion: {}}\n{find: 'd', shardVersion: {}, databaseVersion: {}}");
+        assertThat(LabRun.of("--database=shop", "--dump", directory, "--queries", log)
+                        .out())
+                .contains("Skipped shop.c", "Skipped shop.d");
+    }
 }
