@@ -24,8 +24,8 @@ final class EntrySender {
     /** A follower checks its disk space once per request, so the entries of one must not grow much when applied. */
     private static final int MAX_GROWTH_BYTES = 4 << 20;
 
-    /** A request for the entries from {@code first} up to, but excluding, {@code end}. */
-    private record Sent(long first, long end, CompletableFuture<AppendEntriesReplyProto> reply) {}
+    /** A request for the entries from {@code first} up to, but excluding, {@code end}, and whether it left none unsent. */
+    private record Sent(long first, long end, boolean endOfLog, CompletableFuture<AppendEntriesReplyProto> reply) {}
 
     private final PipelinedAppender appender;
     private final FollowerInfo follower;
@@ -61,6 +61,7 @@ final class EntrySender {
         if (previous == null && first > RaftLog.LEAST_VALID_LOG_INDEX && first != follower.getSnapshotIndex() + 1) {
             throw new IOException("The log no longer has entry " + (first - 1));
         }
+        long logEnd = appender.getRaftLog().getNextIndex();
         List<LogEntryProto> entries = read(first);
         var request = appender.getLeaderState()
                 .newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
@@ -70,7 +71,7 @@ final class EntrySender {
             var reply = channel.send(
                             RaftMessages.APPEND, request, context.election().requestMillis(follower.getId()))
                     .thenApply(bytes -> acknowledge(first, end, bytes));
-            inFlight.add(new Sent(first, end, reply));
+            inFlight.add(new Sent(first, end, end > first && end >= logEnd, reply));
             var _ = reply.whenComplete((_, _) -> appender.notifyLogAppender());
         }
         return 0;
@@ -127,6 +128,9 @@ final class EntrySender {
                 case SUCCESS -> {
                     matched = true;
                     follower.updateNextIndex(sent.end());
+                    if (sent.endOfLog()) {
+                        appender.reachedEndOfLog();
+                    }
                 }
                 case INCONSISTENCY -> rewind(reply.getNextIndex());
                 case NOT_LEADER, UNRECOGNIZED -> {

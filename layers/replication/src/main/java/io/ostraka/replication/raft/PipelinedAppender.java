@@ -240,6 +240,24 @@ final class PipelinedAppender implements LogAppender {
         }
     }
 
+    /**
+     * Adds a new member that has acknowledged the whole log as of one round trip ago. Ratis waits for a fixed gap, which a
+     * distant member never reaches under steady writes.
+     */
+    void reachedEndOfLog() throws IOException {
+        if (!getLeaderState().isFollowerBootstrapping(follower)) {
+            return;
+        }
+        synchronized (getServer()) { // Ratis's own lock
+            if (isRunning()
+                    && follower.hasAttemptedToInstallSnapshot()
+                    && follower.getMatchIndex() >= getServer().getRaftConf().getLogEntryIndex()) {
+                RatisInternals.markCaughtUp(follower);
+                RatisInternals.continueMembershipChange(getLeaderState());
+            }
+        }
+    }
+
     /** Requests an append even without new entries, which compares the logs and carries the commit index. */
     @Override
     public void triggerHeartbeat() {

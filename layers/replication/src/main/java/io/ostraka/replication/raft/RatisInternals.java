@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
@@ -83,6 +84,11 @@ final class RatisInternals {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Logs a pending membership change if its new members have caught up. */
+    static void continueMembershipChange(LeaderState leader) throws IOException {
+        call(leader, "checkStaging");
     }
 
     @Allowed("calls package-private methods of Ratis")

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.util.LifeCycle;
@@ -163,5 +164,35 @@ class MembershipChangeTest extends RaftFixture {
 
     private void setMembers(RaftMember... members) throws Exception {
         leader.group.setMembers(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aMemberThatIsAlwaysOneRoundTripBehindIsAdded() throws Exception {
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.APPEND
+                    && AppendEntriesRequestProto.parseFrom(RaftMessages.body(request))
+                                    .getEntriesCount()
+                            > 0) {
+                writeWhileSoleVoter();
+            }
+            return request;
+        };
+        addVoter();
+        assertThat(leader.group.members()).hasSize(2);
+    }
+
+    /** Commits more entries than Ratis lets a new member lack. */
+    private void writeWhileSoleVoter() throws IOException {
+        BooleanSupplier sole =
+                () -> leader.group.division().getRaftConf().getAllPeers().size() == 1;
+        try {
+            for (int i = 0; i < 40 && sole.getAsBoolean(); i++) {
+                var written = leader.group.propose(leadership(leader), new byte[] {'x'});
+                until(() -> written.isDone() || !sole.getAsBoolean());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
     }
 }
