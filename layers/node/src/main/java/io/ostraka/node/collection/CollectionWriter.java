@@ -248,11 +248,15 @@ public final class CollectionWriter {
         return held ? OptionalInt.of(dropped.size()) : OptionalInt.empty();
     }
 
-    /** Waits until the collection creations now running in a database have committed or aborted. */
+    /** Waits until the collection creations and view changes now running in a database have committed or aborted. */
     public void awaitCreations(String database, Operation operation) {
         LockTables locks = parts.terms().current().locks();
         for (Namespace name : locked(database)) {
-            if (parts.views().catalog().find(name).isPresent()) {
+            if (parts.views()
+                    .catalog()
+                    .find(name)
+                    .filter(entry -> !entry.isView())
+                    .isPresent()) {
                 continue; // That operation creates no collection.
             }
             locks.begin().collection(name, true, operation).close();
@@ -313,6 +317,7 @@ public final class CollectionWriter {
                 }
                 changes.catalog(new CatalogChange.Drop(target.get().ident()));
             }
+            parts.guard().checkRename(operation, from, to);
             changes.catalog(new CatalogChange.Rename(source.ident(), to));
             changes.command(
                     from,

@@ -41,6 +41,9 @@ public interface PlacementGuard {
         check(operation, namespace, collection);
     }
 
+    /** Checks, under the exclusive locks of both names, that routers will look for a renamed collection on this shard. */
+    default void checkRename(Operation operation, Namespace from, Namespace to) {}
+
     /**
      * Called before a command creates a collection because somebody writes to it.
      *

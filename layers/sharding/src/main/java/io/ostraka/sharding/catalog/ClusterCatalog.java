@@ -15,6 +15,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -86,6 +87,10 @@ public final class ClusterCatalog {
     /** Runs under the catalog lock of one collection: nobody else changes its placement meanwhile. */
     <T> T locked(Namespace namespace, Supplier<T> body) {
         return locks.with(namespace.toString(), body);
+    }
+
+    <T> T lockedAll(Collection<Namespace> namespaces, Supplier<T> body) {
+        return locks.withAll(namespaces.stream().map(Namespace::toString).toList(), body);
     }
 
     /** All shards, by name. */

@@ -180,10 +180,7 @@ public final class CollectionChanges {
      *     shards have a copy that has become one of them
      */
     public void rename(Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn) {
-        boolean inOrder = from.compareTo(to) < 0;
-        catalog.locked(
-                inOrder ? from : to,
-                () -> catalog.locked(inOrder ? to : from, () -> renameLocked(from, to, uuid, replaced, reservedOn)));
+        catalog.lockedAll(List.of(from, to), () -> renameLocked(from, to, uuid, replaced, reservedOn));
     }
 
     private Void renameLocked(
@@ -372,6 +369,11 @@ public final class CollectionChanges {
                 return null;
             }
             CollectionRow now = stored(namespace);
+            if (!now.key().isSupportedBy(key.pattern())) {
+                throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Cannot refine the shard key of '%s' to %s: it changed to %s during the operation",
+                        namespace, key, now.key());
+            }
             Reshardings.refuseDuring(catalog.store(), now);
             StoredGlobalIndex.checkSettled(now.document());
             CollectionRow row = now.refined(key, generation, catalog.clock().wallMillis());

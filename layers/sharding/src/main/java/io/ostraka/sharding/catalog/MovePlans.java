@@ -14,6 +14,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,15 @@ public final class MovePlans {
                 () -> all().stream()
                         .filter(plan -> plan.namespace().equals(namespace))
                         .toList());
+    }
+
+    /** Runs a catalog write under the collections' locks, unless one of them has an unfinished migration. */
+    public <T> Optional<T> unlessMigrating(Collection<Namespace> namespaces, Supplier<T> write) {
+        return catalog.lockedAll(
+                namespaces,
+                () -> all().stream().anyMatch(plan -> namespaces.contains(plan.namespace()))
+                        ? Optional.empty()
+                        : Optional.of(write.get()));
     }
 
     public Optional<MovePlan> get(UUID id) {

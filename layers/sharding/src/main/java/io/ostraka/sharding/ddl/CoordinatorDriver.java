@@ -21,6 +21,7 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.sharding.stats.CopyCounters;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +156,11 @@ public final class CoordinatorDriver implements AutoCloseable {
      * @throws CommandException 24 if one takes too long
      */
     public <T> T whileStill(String name, Deadline deadline, Supplier<T> body) {
-        List<String> all = List.of(name);
+        return whileStill(List.of(name), deadline, body);
+    }
+
+    /** Runs an action under several DDL locks, which are taken together. */
+    public <T> T whileStill(List<String> all, Deadline deadline, Supplier<T> body) {
         locks.acquire(all, deadline.atMost(limits.lockMillis));
         try {
             return body.get();
@@ -365,7 +370,8 @@ public final class CoordinatorDriver implements AutoCloseable {
             return result.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CommandException refused) {
-                throw refused;
+                // A step-down interrupts the thread of a sequence.
+                throw closed.isDone() && refused.code() == ErrorCode.INTERRUPTED ? StepRunner.steppedDown() : refused;
             }
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
@@ -513,20 +519,19 @@ public final class CoordinatorDriver implements AutoCloseable {
                     runner.commit(step, () -> changes.track(primary, row, chunks, details));
                 case Effect.ForgetCollections(var step, var database) -> {
                     for (CollectionRow row : changes.tracked(database)) {
-                        settle(row.namespace());
-                        runner.persist(() -> changes.drop(row.namespace(), row.uuid()));
+                        var _ = commit(step, List.of(row.namespace()), () -> changes.drop(row.namespace(), row.uuid()));
                     }
                     yield new Event.Committed(step);
                 }
                 case Effect.Forget(var step, var namespace, var uuid) ->
-                    runner.commit(step, () -> changes.drop(namespace, uuid));
+                    commit(step, List.of(namespace), () -> changes.drop(namespace, uuid));
                 case Effect.Untrack(var step, var namespace, var uuid, var shard) ->
-                    runner.commit(step, () -> changes.untrack(namespace, uuid, shard));
+                    commit(step, List.of(namespace), () -> changes.untrack(namespace, uuid, shard));
                 case Effect.Rename(var step, var from, var to, var uuid, var replaced, var reservedOn) ->
-                    runner.commit(step, () -> changes.rename(from, to, uuid, replaced, reservedOn));
+                    commit(step, List.of(from, to), () -> changes.rename(from, to, uuid, replaced, reservedOn));
                 case Effect.Resharding resharding -> reshardings.perform(resharding);
                 case Effect.Refine(var step, var namespace, var uuid, var key, var generation) ->
-                    runner.commit(step, () -> changes.refine(namespace, uuid, key, generation));
+                    commit(step, List.of(namespace), () -> changes.refine(namespace, uuid, key, generation));
                 case Effect.MovePrimary(var step, var database, var from, var to, var onlyFromThere) ->
                     runner.commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
                 case Effect.ForgetDatabase(var step, var database) ->
@@ -539,6 +544,29 @@ public final class CoordinatorDriver implements AutoCloseable {
             LogEvent.log(
                     LOG.atInfo(), 20_000_050, "DDL step {step} was rejected: {reason}", effect.step(), e.getMessage());
             return new Event.Refused(effect.step(), e);
+        }
+    }
+
+    private Event commit(String step, List<Namespace> namespaces, Runnable write) {
+        return runner.commit(
+                step,
+                () -> betweenMigrations(namespaces, () -> {
+                    write.run();
+                    return true;
+                }));
+    }
+
+    /**
+     * Runs a catalog write that changes the name, key or tracking of collections. Their migrations end first, because
+     * donor and recipient complete one by reading the catalog.
+     */
+    public <T> T betweenMigrations(Collection<Namespace> namespaces, Supplier<T> write) {
+        while (true) {
+            Optional<T> result = plans.unlessMigrating(namespaces, write);
+            if (result.isPresent()) {
+                return result.get();
+            }
+            namespaces.forEach(this::settle);
         }
     }
 

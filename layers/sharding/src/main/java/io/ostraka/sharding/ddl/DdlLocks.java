@@ -31,7 +31,7 @@ final class DdlLocks {
     }
 
     private synchronized boolean take(List<String> names) {
-        return names.stream().noneMatch(this::isTaken) && held.addAll(names);
+        return names.isEmpty() || (names.stream().noneMatch(this::isTaken) && held.addAll(names));
     }
 
     void release(List<String> names) {

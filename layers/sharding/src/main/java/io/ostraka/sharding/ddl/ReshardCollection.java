@@ -221,6 +221,11 @@ public final class ReshardCollection implements Coordinator {
     }
 
     @Override
+    public List<ShardId> requiredShards() {
+        return plan.recipients();
+    }
+
+    @Override
     public BsonDocument request() {
         return request;
     }

@@ -201,7 +201,8 @@ public final class ShardGuard implements PlacementGuard {
         check(operation, namespace, collection);
         operation.options().databaseVersion().ifPresent(sent -> {
             checkNotForgotten(namespace.database(), sent.toBson());
-            if (collection.isEmpty() && closed.containsKey(namespace.database())) {
+            // movePrimary has already copied the views.
+            if (collection.map(CollectionEntry::isView).orElse(true) && closed.containsKey(namespace.database())) {
                 throw staleDatabase(namespace.database(), sent.toBson(), Optional.of(sent.toBson()));
             }
         });
@@ -218,6 +219,32 @@ public final class ShardGuard implements PlacementGuard {
                     PlacementVersion.of(version.get()),
                     ownership.get().version());
         }
+    }
+
+    /** A request's versions describe only its source. Its target may have moved since the router looked it up. */
+    @Override
+    public void checkRename(Operation operation, Namespace from, Namespace to) {
+        if (operation.options().databaseVersion().isEmpty()) {
+            return;
+        }
+        BsonDocument reply = parts().config().ask(new GetDatabaseRequest(to.database(), true).toBson(), operation);
+        // Within one database, movePrimary finds the collection under either name.
+        boolean leaving = !from.database().equals(to.database())
+                && reply.getBoolean("closed", BsonBoolean.FALSE).getValue();
+        if (leaving
+                || !isPrimaryShard(reply.getDocument("database", new BsonDocument()))
+                || reply.getDocument("collections").containsKey(to.collection())) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot rename %s to %s: the target or its database was moved, sharded or dropped. Retry the operation.",
+                    from, to);
+        }
+    }
+
+    private boolean isPrimaryShard(BsonDocument database) {
+        return parts().identity()
+                .get()
+                .filter(identity -> new BsonString(identity.shard().name()).equals(database.get("primary")))
+                .isPresent();
     }
 
     /** Asked with the collection locked, of a request whose version was right when it came. */
@@ -436,12 +463,7 @@ public final class ShardGuard implements PlacementGuard {
         }
         BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
         BsonDocument row = reply.getDocument("database", new BsonDocument());
-        String primary = row.getString("primary", new BsonString("")).getValue();
-        boolean mine = parts().identity()
-                .get()
-                .map(identity -> identity.shard().name().equals(primary))
-                .orElse(false);
-        if (!mine || !received.equals(row.getDocument("version"))) {
+        if (!isPrimaryShard(row) || !received.equals(row.getDocument("version"))) {
             databases.remove(database);
             throw staleDatabase(database, received, Optional.ofNullable(row.getDocument("version", null)));
         }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -260,6 +261,17 @@ class ClusterCatalogTest {
         List<Integer> sizes = locks.with("a", () -> List.of(locks.with("a", locks::size), locks.size()));
         assertThat(sizes).containsExactly(1, 1);
         assertThat(locks.size()).isZero();
+    }
+
+    @Test
+    void aRefinementMustExtendTheKeyThatItFindsAtItsCommit() {
+        Consumer<String> refine = key -> changes.refine(
+                THINGS,
+                new UUID(1, 1),
+                ShardKey.parse(BsonDocument.parse(key)),
+                new Generation(ids.objectId(), store.tick()));
+        refine.accept("{k: 1, a: 1}");
+        assertThatThrownBy(() -> refine.accept("{k: 1, b: 1}")).hasMessageContaining("during the operation");
     }
 
     @Test

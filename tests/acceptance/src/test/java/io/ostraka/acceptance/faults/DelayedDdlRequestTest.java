@@ -156,7 +156,7 @@ class DelayedDdlRequestTest {
                 "{" + command.replace("DB", database).replace(";", "") + "}");
     }
 
-    private static BsonDocument body(byte[] frame) {
+    static BsonDocument body(byte[] frame) {
         int size = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).getInt(BODY_OFFSET);
         return RawDocument.of(Arrays.copyOfRange(frame, BODY_OFFSET, BODY_OFFSET + size))
                 .toBson();

@@ -12,8 +12,14 @@ import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +42,7 @@ class RemovalDuringDdlTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         cluster = new LossyCluster(directory, network);
-        client = MongoClients.create(cluster.uri());
+        client = MongoClients.create(cluster.uri() + "/?uuidRepresentation=standard");
         run("balancerStop: 1");
         cluster.shards().forEach(shard -> run("addShard: '" + shard + "'"));
         run("enableSharding: 'd', primaryShard: 'shard0'");
@@ -129,6 +135,111 @@ class RemovalDuringDdlTest {
         assertThat(codeOf(MOVE_PRIMARY + ", maxTimeMS: 1000")).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED.number());
         finish();
         assertThat(count("d", "b")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MOVE_PRIMARY, "dropDatabase: 1", "moveCollection: 'd.c', toShard: 'shard1'"})
+    void anUnshardedRenameKeepsItsSourceIfItsTargetLeavesTheShard(String command) {
+        run("enableSharding: 'source', primaryShard: 'shard0'");
+        insertInto("source");
+        client.getDatabase("d").createCollection("c");
+        Delayed rename = delay("renameCollection: 'source.c', to: 'd.c', dropTarget: true", "renameCollection");
+        run(command);
+        int code = rename.finish();
+        assertThat(count(code == 0 ? "d" : "source", "c")).isOne();
+    }
+
+    @Test
+    void removeShardWaitsForAReshardingThatHasNotReachedIt() {
+        insertInto("d");
+        stall("moveCollection: 'd.c', toShard: 'shard1'", "_shardsvrReshardDonate");
+        assertThat(removeShard()).isEqualTo("started");
+        Delayed removal = delay("removeShard: 'shard1'", "_shardsvrDropLeft");
+        finish();
+        assertThat(removal.finish()).isZero();
+        assertThat(new Admin(client).config("shards").countDocuments()).isEqualTo(2);
+        assertThat(count("d", "c")).isOne();
+    }
+
+    @Test
+    void aCommitWaitsForAMigrationThatStartedMeanwhile() {
+        run("shardCollection: 'd.c', key: {_id: 1}");
+        insertInto("d");
+        stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrReserveName");
+        Delayed migration = delay("moveChunk: 'd.c', find: {_id: 1}, to: 'shard1'", "_shardsvrReceived");
+        network.drop(_ -> false);
+        var _ = codeOf("renameCollection: 'd.c', to: 'd.b', maxTimeMS: 2000");
+        var _ = migration.finish();
+        finish();
+        assertThat(count("d", "b")).isOne();
+        assertThat(client.getDatabase("d").getCollection("b").estimatedDocumentCount())
+                .isOne();
+    }
+
+    @Test
+    void movePrimaryWaitsForAnUncommittedRename() {
+        insertInto("d");
+        run("moveCollection: 'd.c', toShard: 'shard1'");
+        stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrReserveName");
+        var _ = codeOf(MOVE_PRIMARY + ", maxTimeMS: 1000");
+        finish();
+        run("count: 'c', maxTimeMS: 10000");
+        assertThat(count("d", "b")).isOne();
+    }
+
+    @Test
+    void movePrimaryDoesNotUndoTheDropOfAView() {
+        client.getDatabase("d").createView("v", "c", List.of());
+        // After closing the database, the move lists its views and then its collections.
+        Delayed move = delay(MOVE_PRIMARY, "_shardsvrLeaveDatabase", "_shardsvrUntracked", "_shardsvrUntracked");
+        boolean dropped = codeOf("drop: 'v', maxTimeMS: 1000") == 0;
+        assertThat(move.finish()).isZero();
+        assertThat(client.getDatabase("d").listCollectionNames())
+                .filteredOn("v"::equals)
+                .hasSize(dropped ? 0 : 1);
+    }
+
+    @Test
+    void aLateDropWithAUuidKeepsARecreatedCollection() {
+        insertInto("d");
+        UUID uuid = client.getDatabase("d")
+                .listCollections(BsonDocument.class)
+                .first()
+                .getDocument("info")
+                .getBinary("uuid")
+                .asUuid();
+        String drop = "drop: 'c', collectionUUID: {$uuid: '" + uuid + "'}";
+        Delayed late = delay(drop, "drop");
+        run(drop);
+        insertInto("d");
+        assertThat(late.finish()).isEqualTo(ErrorCode.COLLECTION_UUID_MISMATCH.number());
+        assertThat(count("d", "c")).isOne();
+    }
+
+    /** A command whose internal request is held until {@code resume} completes. */
+    private record Delayed(CompletableFuture<Boolean> resume, CompletableFuture<Integer> code) {
+        int finish() {
+            resume.complete(true);
+            Awaiting.await(code::isDone);
+            return code.join();
+        }
+    }
+
+    /** Starts a command, and returns once it has reached the last of the steps or ended. */
+    private Delayed delay(String command, String... steps) {
+        Queue<String> ahead = new ConcurrentLinkedQueue<>(List.of(steps));
+        CompletableFuture<Boolean> resume =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+        network.observe(frame -> {
+            String name = DelayedDdlRequestTest.body(frame).getFirstKey();
+            if (name.equals(ahead.peek()) && ahead.remove(name) && ahead.isEmpty()) {
+                var _ = resume.join();
+            }
+        });
+        CompletableFuture<Integer> code =
+                CompletableFuture.supplyAsync(() -> codeOf(command), Thread::startVirtualThread);
+        Awaiting.await(() -> ahead.isEmpty() || code.isDone());
+        return new Delayed(resume, code);
     }
 
     private CompletableFuture<Integer> stallRenameIntoD() {

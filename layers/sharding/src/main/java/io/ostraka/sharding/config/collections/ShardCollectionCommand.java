@@ -360,15 +360,19 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         option.zone(),
                         /* maintainAtOnce= */ false))
                 .orElse(List.of());
-        services.driver().settleMoves(request.namespace);
-        boolean done = services.changes()
-                .makeWhole(
-                        request.namespace,
-                        row.uuid(),
-                        new CollectionRow.Form(key, request.has(ShardingOption.UNIQUE), false, converted),
-                        new Generation(
-                                services.ids().objectId(), services.store().tick()),
-                        owner);
+        boolean done = services.driver()
+                .betweenMigrations(
+                        List.of(request.namespace),
+                        () -> services.changes()
+                                .makeWhole(
+                                        request.namespace,
+                                        row.uuid(),
+                                        new CollectionRow.Form(
+                                                key, request.has(ShardingOption.UNIQUE), false, converted),
+                                        new Generation(
+                                                services.ids().objectId(),
+                                                services.store().tick()),
+                                        owner));
         if (!done) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "'%s' has moved during the operation. Retry the operation.", request.namespace);

@@ -99,10 +99,19 @@ public final class PrimaryMoves implements Jobs {
             }
             Map<Namespace, UUID> moved = moveAll(database, from, to, operation);
             List<BsonDocument> views = copyViews(database, from, to, operation);
-            if (!commit(database, from, to, moved, views, operation)) {
+            // The commit untracks these collections, so no other DDL operation may be running on them.
+            List<String> names =
+                    moved.keySet().stream().map(Namespace::toString).toList();
+            boolean committed = services.driver().whileStill(names, operation.deadline(), () -> {
+                boolean done = commit(database, from, to, moved, views, operation);
+                if (done) {
+                    settle(from, to, moved, operation);
+                }
+                return done;
+            });
+            if (!committed) {
                 continue;
             }
-            settle(from, to, moved, operation);
             dropEmptied(from, uuids(views), operation);
             boolean more = !untracked(database, from, operation).isEmpty()
                     || !views(database, from, operation).isEmpty();
@@ -139,7 +148,9 @@ public final class PrimaryMoves implements Jobs {
                     services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
             Set<BsonDocument> viewsNow = Set.copyOf(views(database, from, operation));
             if (untracked(database, from, operation).isEmpty() && viewsNow.equals(Set.copyOf(views))) {
-                DatabaseRow unusedNow = services.changes().movePrimary(database, to, moved);
+                var _ = services.driver()
+                        .betweenMigrations(
+                                moved.keySet(), () -> services.changes().movePrimary(database, to, moved));
                 done = true;
             }
         } finally {
