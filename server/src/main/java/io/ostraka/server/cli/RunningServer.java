@@ -1,6 +1,7 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.storage.directory.DataFolder;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RunningServer {
     private static final String FILE = "ostraka.pid";
+
+    /** Replaces {@link #FILE} if that is the {@code --pidfilepath}, which must hold only the process ID. */
+    private static final String ALTERNATE_FILE = "ostraka.process";
+
     private static final long STOP_TIMEOUT_SECONDS = 60;
 
     /** Start times are derived from the boot time, which moves when the clock is adjusted. */
@@ -25,9 +30,14 @@ final class RunningServer {
     private RunningServer() {}
 
     /** Records this process. The start time distinguishes it from a later process with the same id. */
-    static void register(Path dbpath) throws IOException {
+    static void register(Path dbpath, Optional<Path> pidFile) throws IOException {
         ProcessHandle self = ProcessHandle.current();
-        Files.writeString(dbpath.resolve(FILE), self.pid() + " " + startTime(self));
+        Path file = dbpath.resolve(FILE);
+        boolean taken = pidFile.filter(Files::exists).isPresent()
+                && Files.exists(file)
+                && Files.isSameFile(file, pidFile.orElseThrow());
+        Directories.delete(dbpath.resolve(ALTERNATE_FILE));
+        Files.writeString(taken ? dbpath.resolve(ALTERNATE_FILE) : file, self.pid() + " " + startTime(self));
     }
 
     /** Creates an empty BSON file, by which the entry points of MongoDB images know not to run their init scripts again. */
@@ -65,7 +75,7 @@ final class RunningServer {
     }
 
     private static Optional<ProcessHandle> find(Path dbpath) throws IOException {
-        Path file = dbpath.resolve(FILE);
+        Path file = dbpath.resolve(Files.exists(dbpath.resolve(ALTERNATE_FILE)) ? ALTERNATE_FILE : FILE);
         String text = Files.exists(file) && DataFolder.isLocked(dbpath) ? Files.readString(file) : "";
         if (!text.matches("[0-9]{1,18} [0-9]{1,18}")) {
             return Optional.empty();

@@ -120,7 +120,7 @@ final class ServerCommand {
                     settings.http().isEmpty() ? null : startHttp(settings.http().get(), process.security(), server)) {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
                 if (settings.role() != ServerSettings.Role.ROUTER) {
-                    RunningServer.register(settings.dbpath());
+                    RunningServer.register(settings.dbpath(), settings.pidfilepath());
                     if (process.parameters().strictStandalone()) {
                         RunningServer.markInitialized(settings.dbpath());
                     }

@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,9 +116,21 @@ class DamagedDirectoryTest {
 
     @Test
     void aNewVolumeStartsAndShutdownStopsIt() throws IOException {
+        startAndShutDown("mongod.pid", "ostraka.pid");
+    }
+
+    @Test
+    @Tag("long")
+    void aPidFileNamedAfterTheServerHoldsOnlyTheProcessId() throws IOException {
+        startAndShutDown("ostraka.pid", "ostraka.process");
+    }
+
+    private void startAndShutDown(String pidFile, String registration) throws IOException {
         Files.createDirectories(root.resolve("lost+found"));
-        try (Mongod mongod = new Mongod(root).start()) {
-            Awaiting.await(() -> root.resolve("ostraka.pid").toFile().length() > 0);
+        try (Mongod mongod =
+                new Mongod(root, "--pidfilepath", root.resolve(pidFile).toString()).start()) {
+            Awaiting.await(() -> root.resolve(registration).toFile().length() > 0);
+            assertThat(Files.readString(root.resolve(pidFile)).strip()).containsOnlyDigits();
             assertThat(ChildProcess.launch(_ -> false, "mongod", "--dbpath", root.toString(), "--shutdown")
                             .await())
                     .isZero();
