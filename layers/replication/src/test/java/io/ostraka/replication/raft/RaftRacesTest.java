@@ -19,6 +19,8 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
@@ -124,6 +126,25 @@ class RaftRacesTest extends RaftFixture {
         failed.stop();
         electionTimeout = 1;
         assertThat(leader(all)).isNotSameAs(failed);
+    }
+
+    @Test
+    void unansweredPreVotesExtendTheFirstElection() throws Exception {
+        List<Node> all = List.of(new Node(1), new Node(2));
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        intercept = (_, request) -> {
+            released.join();
+            return request;
+        };
+        try {
+            all.forEach(node -> node.create(all.stream().map(Node::member).toList()));
+            var properties = ((RaftServer) RaftControl.read(all.getFirst().group, "server")).getProperties();
+            until(() ->
+                    RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties).toLong(TimeUnit.MILLISECONDS)
+                            == times.electionMin());
+        } finally {
+            released.complete(null);
+        }
     }
 
     @Test
