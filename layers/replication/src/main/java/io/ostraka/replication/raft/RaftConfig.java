@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +21,16 @@ final class RaftConfig {
     private RaftConfig() {}
 
     static RaftProperties properties(Path folder, RaftTimes times, RaftLimits limits) {
-        RaftProperties properties = new RaftProperties();
+        RaftProperties properties = new RaftProperties() {
+            // Ratis stores the path as text, which it would split at commas. Checkpoint transfers need it absolute.
+            @Override
+            public List<File> getFiles(String name, List<File> defaultValue) {
+                return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+                        ? List.of(folder.toAbsolutePath().toFile())
+                        : super.getFiles(name, defaultValue);
+            }
+        };
         RaftConfigKeys.Rpc.setType(properties, new MemberRpcType());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
         RaftServerConfigKeys.setRemovedGroupsDir(
                 properties, folder.resolve("removed").toFile());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(times.electionMin()));

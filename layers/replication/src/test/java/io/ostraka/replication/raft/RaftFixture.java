@@ -39,7 +39,8 @@ abstract class RaftFixture {
 
         Node(int number) {
             id = new UUID(1, number);
-            folder = temporary.resolve("member" + number);
+            // Ratis must not take the comma for a separator.
+            folder = temporary.resolve("member, " + number);
             assertThat(folder.toFile().mkdirs()).isTrue();
             state = new FileState(folder);
         }
