@@ -280,7 +280,8 @@ final class ForcedReconfiguration {
             ids.put(member.id(), found == null ? set.parts().ids().uuid() : found.id());
         }
         if (Set.copyOf(ids.values()).size() < ids.size()) {
-            throw ErrorCode.INVALID_REPLICA_SET_CONFIG.because("two of the hosts are the same member");
+            throw ErrorCode.INVALID_REPLICA_SET_CONFIG.because(
+                    "two of the hosts are the same member. %s", DuplicateMember.REMEDY);
         }
         SetConfig config =
                 wanted.with(Math.clamp((long) wanted.version() + STEP, 1, Integer.MAX_VALUE), raft.term() + STEP);

@@ -79,6 +79,7 @@ public final class ReplicaSet {
     private final boolean hadData;
     private final StandaloneMode standalone;
     private final InterimResync interimResync = new InterimResync(this);
+    final DuplicateMember duplicate = new DuplicateMember(this);
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
     private volatile Consumer<Operation> recoveryCheck = _ -> {};
@@ -305,7 +306,9 @@ public final class ReplicaSet {
             return MemberState.STARTUP2;
         }
         if (known.get().member(parts.self()).isPresent()) {
-            return maintained.get() > 0 || hasEnded() ? MemberState.RECOVERING : MemberState.SECONDARY;
+            return maintained.get() > 0 || hasEnded() || duplicate.displacesMember()
+                    ? MemberState.RECOVERING
+                    : MemberState.SECONDARY;
         }
         if (raft().filter(raft -> raft.control().isBeingAdded()).isPresent()) {
             return MemberState.STARTUP2; // It is replaying the log from before its addition.
@@ -467,6 +470,7 @@ public final class ReplicaSet {
             damaged.remember(known, configuredAddress(), state());
             superseded.poll(known);
             raft().ifPresent(interimResync::poll);
+            raft().ifPresent(duplicate::poll);
         });
     }
 
@@ -516,7 +520,8 @@ public final class ReplicaSet {
         }
         UUID found = UUID.fromString(about.getString("id").getValue());
         return known().flatMap(known -> known.member(found)).isPresent()
-                ? "This address leads to another member. Change the host with rs.reconfig()."
+                ? "This address leads to another member. If that member has moved, change the hosts with rs.reconfig(). "
+                        + DuplicateMember.REMEDY
                 : "The member's data directory was emptied or replaced. The primary resyncs it once it is empty.";
     }
 
@@ -548,7 +553,7 @@ public final class ReplicaSet {
      */
     public void moved(Map<UUID, String> addresses) {
         addresses.forEach(calls::moved);
-        raft().ifPresent(raft -> raft.setDuplicate(false));
+        duplicate.clear();
         group.tell();
     }
 

@@ -195,7 +195,8 @@ public final class SetChanges {
             ids.put(member.id(), id != null ? id : identify(member, operation));
         }
         if (ids.values().stream().distinct().count() < ids.size()) {
-            throw INVALID_REPLICA_SET_CONFIG.because("two of the hosts are the same member");
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "two of the hosts are the same member. %s", DuplicateMember.REMEDY);
         }
         return new KnownSet(config, ids);
     }

@@ -112,10 +112,7 @@ public final class SetIdentity {
 
     /** Whether this is the only member and its configured address does not lead to this process. */
     boolean isMisplaced(Operation operation) {
-        return unconfirmedSoleAddress()
-                .filter(host ->
-                        probe(host, operation).filter(this::isThisProcess).isEmpty())
-                .isPresent();
+        return unconfirmedSoleAddress().filter(host -> !runsAt(host, operation)).isPresent();
     }
 
     private Optional<String> unconfirmedSoleAddress() {
@@ -143,14 +140,15 @@ public final class SetIdentity {
 
     /** Keeps a copy of a running member out of elections. Called once, when the member has opened. */
     public void checkForOriginal(Operation operation) {
-        if (set.raft().filter(raft -> raft.members().size() > 1).isPresent() && isDuplicate(operation)) {
-            set.raft().ifPresent(raft -> raft.setDuplicate(true));
-            LogEvent.log(
-                    LOG.atWarn(),
-                    20_000_911,
-                    "This member of {replicaSet} is a copy of a running member and will not stand for election",
-                    set.name());
-        }
+        set.raft().ifPresent(raft -> set.duplicate.detect(raft, operation));
+    }
+
+    boolean hasUnconfirmedAddress() {
+        return unconfirmedAddress().isPresent();
+    }
+
+    boolean runsAt(String host, Operation operation) {
+        return probe(host, operation).filter(this::isThisProcess).isPresent();
     }
 
     private boolean isThisProcess(BsonDocument status) {

@@ -176,6 +176,33 @@ class MemberReplacementTest {
         assertThat(data(emptied.client()).countDocuments()).isEqualTo(100);
     }
 
+    @Test
+    @Tag("long")
+    void aCopyThatWasElectedStepsDownWhenItsOriginalStarts() throws IOException {
+        List<Node> nodes = start(3);
+        nodes.reversed().forEach(Node::close);
+        Node copy = members.start(LocalMembers.copy(nodes.getFirst().directory(), root.resolve("copy")));
+        nodes.subList(1, 3).forEach(members::restart);
+        ReplicaSets.awaitPrimary(copy.client());
+        data(copy.client()).insertMany(documents(100, 110, 10));
+
+        Node original = members.restart(nodes.getFirst());
+        ReplicaSets.awaitPrimary(original.client());
+        assertThat(data(original.client()).countDocuments()).isEqualTo(110);
+    }
+
+    @Test
+    @Tag("long")
+    void aCopyAtAnotherMembersAddressIsNotASecondary() throws IOException {
+        List<Node> nodes = start(3);
+        nodes.subList(1, 3).forEach(Node::close);
+        var _ = LocalMembers.copy(nodes.get(2).directory(), nodes.get(1).directory());
+        Node copy = members.restart(nodes.get(1));
+        Node original = members.restart(nodes.get(2));
+        Awaiting.await(() -> copy.process().member().set().state() == MemberState.RECOVERING);
+        assertThat(original.admin().run("{replSetGetStatus: 1}").toJson()).contains("empty data directory");
+    }
+
     private static void redirect(Node from, Node to, String address) {
         from.process().member().set().moved(Map.of(to.process().member().stamp().memberId(), address));
     }
