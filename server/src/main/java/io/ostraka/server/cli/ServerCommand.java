@@ -90,8 +90,10 @@ final class ServerCommand {
         }
         ServerLog.Rotation rotation =
                 settings.logRotate().equals("reopen") ? ServerLog.Rotation.REOPEN : ServerLog.Rotation.RENAME;
-        try (ServerLog log = ServerLog.open(
-                settings.logpath(), settings.logappend(), rotation, settings.verbosity(), console.out())) {
+        Optional<Path> logFile =
+                settings.logpath().map(path -> Files.isDirectory(path) ? path.resolve(program + ".log") : path);
+        try (ServerLog log =
+                ServerLog.open(logFile, settings.logappend(), rotation, settings.verbosity(), console.out())) {
             LOG.atInfo()
                     .addKeyValue("id", 23403)
                     .addKeyValue("ctx", "initandlisten")
@@ -104,6 +106,13 @@ final class ServerCommand {
                     .log("Build Info");
             settings.withoutEffect().forEach(option -> LogEvent.log(LOG.atWarn(), 20_000_041, "{option}", option));
 
+            if (!logFile.equals(settings.logpath())) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_001_777,
+                        "--logpath names a directory, so the log is in {file}",
+                        logFile.orElseThrow());
+            }
             StartupWarnings.files(settings.maxConns());
             ProcessSettings process = process(settings, log, arguments);
             StartupWarnings.key(process.key());

@@ -30,8 +30,8 @@ public final class DataFolder implements AutoCloseable {
     private static final String STORE_CREATED = "ostraka.created";
 
     /** Entries of a member, its store, an embedded cluster, a backup, an unfinished restore, or MongoDB. */
-    private static final Pattern DATA_FILES =
-            Pattern.compile("(db|local)(\\.previous|\\.next)?|raft([.-].*)?|spill|CURRENT|cluster\\.properties|\\d{8}"
+    private static final Pattern DATA_FILES = Pattern.compile(
+            "(db|local)(\\.previous|\\.next)?|raft(\\.recover|\\.applied)?|spill|CURRENT|cluster\\.properties|\\d{8}"
                     + "|unfinished-restore|WiredTiger.*|.*\\.wt|storage\\.bson");
 
     private final Path path;

@@ -81,7 +81,7 @@ class DataFolderTest {
     @Test
     void logsAndKeysMayShareANewDirectory() throws IOException {
         Files.createDirectories(folder.resolve("data/logs"));
-        for (String name : List.of("db.log", "mongod.pid", "keyfile", "logs/audit.json")) {
+        for (String name : List.of("db.log", "raft.log", "mongod.pid", "keyfile", "logs/audit.json")) {
             Files.writeString(folder.resolve("data/" + name), "kept");
         }
         open("0.1.0").close();

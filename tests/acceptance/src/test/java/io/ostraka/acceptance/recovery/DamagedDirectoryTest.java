@@ -225,4 +225,16 @@ class DamagedDirectoryTest {
         }
         return length;
     }
+
+    @Test
+    @Tag("long")
+    void aLogPathThatNamesTheDataDirectoryLeavesItInPlace() throws IOException {
+        Path data = Files.createDirectory(root.resolve("data"));
+        Path log = data.resolve("mongod.log");
+        try (ChildProcess _ = ChildProcess.launch(
+                _ -> false, "mongod", "--port", "0", "--dbpath", data.toString(), "--logpath", data.toString())) {
+            Awaiting.await(() -> data.resolve("ostraka.pid").toFile().length() > 0);
+            assertThat(log).content().contains("--logpath names a directory");
+        }
+    }
 }
