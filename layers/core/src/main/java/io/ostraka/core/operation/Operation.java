@@ -369,8 +369,9 @@ public final class Operation {
 
     /** Whether this read belongs to shard key analysis, so that workload statistics omit it. */
     public boolean isAnalysis() {
-        return options.comment().orElse(null) instanceof BsonString comment
-                && comment.getValue().equals(ANALYSIS_COMMENT);
+        return command.equals("analyzeShardKey")
+                || (options.comment().orElse(null) instanceof BsonString comment
+                        && comment.getValue().equals(ANALYSIS_COMMENT));
     }
 
     public Client client() {

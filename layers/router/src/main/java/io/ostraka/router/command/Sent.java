@@ -89,6 +89,9 @@ record Sent(
             Operation operation) {
         RawDocument rules = RawDocument.of(collation.toDocument());
         RawBuilder command = new RawBuilder().put("aggregate", collection).put("collation", rules);
+        if (operation.isAnalysis()) {
+            command.put("comment", Operation.ANALYSIS_COMMENT);
+        }
         operation.options().readConcern().ifPresent(concern -> command.put("readConcern", concern));
         return new Sent(
                 withSettings(command, operation).build(), pipeline, variables, Optional.empty(), Optional.of(rules));

@@ -80,7 +80,9 @@ class MonitorCommandsTest {
         collection.deleteMany(Document.parse("{'k.a': {$lt: 10}}"));
         var read = console.shard("read", "k.a");
         read.insertMany(inserted);
-        console.admin.run("{shardKeyReport: 'd.read'}"); // Its reads must not count.
+        // The reads of an analysis must not count.
+        console.admin.run("{shardKeyReport: 'd.read'}");
+        console.admin.run("{analyzeShardKey: 'd.read', key: {_id: 1}, readWriteDistribution: false}");
 
         assertThat(read.find().into(new ArrayList<>())).hasSize(20);
         assertThat(read.find(Document.parse("{'k.a': {$gte: 115}}"))
@@ -167,6 +169,7 @@ class MonitorCommandsTest {
         collection.find(new Document("k", 2)).first();
         collection.deleteMany(Document.parse("{n: {$in: [1, 2, 3]}}"));
         console.admin.run("{shardKeyReport: 'd.wide'}");
+        console.admin.run("{analyzeShardKey: 'd.wide', key: {_id: 1}, readWriteDistribution: false}");
         Supplier<List<Document>> shapes = () -> list(console.admin.run("{broadcastQueries: 1}"), "shapes").stream()
                 .filter(shape -> shape.get("ns").equals("d.wide"))
                 .toList();
