@@ -65,6 +65,11 @@ public record Dataset(
                         && queries.stream().allMatch(query -> query.flags().contains(Query.Flag.PER_SHARD)));
     }
 
+    /** Returns whether advice needs confirmation, because a shard's log miscounts or omits the collection's queries. */
+    public boolean needsConfirmation() {
+        return isLoggedByShards() || indirectUses.contains(IndirectUse.ABSENT_FROM_SHARD_LOG);
+    }
+
     /** Replaces the samples. Each query stands for as many others as before. */
     public Dataset with(Sample documents, List<Query> workload) {
         return new Dataset(

@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param unchanged the collections to leave as they are, with the reasons
  * @param unplanned those of them that may be sharded already, and must keep their placement in a sync
  * @param zoning the zones that the user asked for, or else a proposal that the script does not apply
+ * @param provisional whether a shard's log gave the workload of any collection, including an unchanged one
  */
 @NullMarked
 public record DatabasePlan(
@@ -27,6 +28,7 @@ public record DatabasePlan(
         Set<String> unplanned,
         Locality locality,
         Optional<Zoning> zoning,
+        boolean provisional,
         List<String> notes) {
 
     /** A collection to shard, and its share of the database's operations. */

@@ -266,7 +266,15 @@ public final class DatabasePlanner {
                 .map(DatabasePlanner::name)
                 .forEach(unplanned::remove);
         return new DatabasePlan(
-                input.name(), scenario, sharded, unchanged, unplanned, search.locality(), zoning, notes());
+                input.name(),
+                scenario,
+                sharded,
+                unchanged,
+                unplanned,
+                search.locality(),
+                zoning,
+                input.collections().stream().anyMatch(Dataset::needsConfirmation),
+                notes());
     }
 
     private List<String> notes() {

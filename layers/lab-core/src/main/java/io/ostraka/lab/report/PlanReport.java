@@ -56,7 +56,11 @@ public final class PlanReport extends Report {
                 plan.unchanged().entrySet().stream()
                         .map(entry -> Formats.name(entry.getKey()) + ": " + entry.getValue() + ".")
                         .toList());
-        page.list("Warnings", each(this::warnings));
+        page.list(
+                "Warnings",
+                plan.provisional() && plan.sharded().isEmpty()
+                        ? List.of(PlanScript.PROVISIONAL_WARNING)
+                        : each(this::warnings));
         page.list("Joins and transactions", locality());
         page.list("Global indexes", each(this::globalIndexes));
         page.list("Zones", plan.zoning().map(this::zones).stream().toList());
@@ -222,6 +226,7 @@ public final class PlanReport extends Report {
                                 Stream.concat(
                                                 plan.sharded().stream().map(this::toJson),
                                                 unchanged(false).map(entry -> entry.append("shard", false)))
+                                        .map(entry -> plan.provisional() ? entry.append("unconfirmed", true) : entry)
                                         .toList())
                         .append("unplanned", unchanged(true).toList())
                         .append("joins", toJson(plan.locality().joins()))
@@ -245,9 +250,7 @@ public final class PlanReport extends Report {
                 .append("shard", true)
                 .append("key", choice.key().pattern());
         collection.colocateWith().ifPresent(leader -> json.append("colocateWith", leader.toString()));
-        if (PlanScript.doubt(plan, collection).isPresent()) {
-            json.append("unconfirmed", true);
-        }
+
         if (!choice.globalUnique().isEmpty()) {
             json.append("globalUniqueIndexes", true);
         }

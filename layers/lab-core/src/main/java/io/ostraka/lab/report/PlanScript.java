@@ -2,7 +2,6 @@ package io.ostraka.lab.report;
 
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
-import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.plan.DatabasePlan;
@@ -15,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /** Writes the mongosh script that applies a database plan. */
 @NullMarked
 final class PlanScript {
+    static final String PROVISIONAL_WARNING =
+            "Confirm this with sampled queries or the log of a router: the plan rests on the log or profile of a shard, which miscounts queries, joins and transactions.";
+
     private static final int MIN_REDISTRIBUTED_DOCUMENTS = 1_000;
 
     private PlanScript() {}
@@ -28,13 +30,13 @@ final class PlanScript {
                         "// Copying spreads existing data at once, but needs disk space. With false, the balancer moves it.",
                         "const copyExistingData = true;",
                         "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
-        if (plan.sharded().stream()
-                .anyMatch(collection -> doubt(plan, collection).isPresent())) {
+        if (plan.provisional()) {
             lines.add("// This plan rests on the log or profile of a shard. Set this to true to apply it.");
             lines.add("const keysConfirmed = false;");
         }
         if (plan.sharded().stream().anyMatch(DatabasePlan.ShardedCollection::zoned)) {
-            lines.addAll(assignShards(plan.zoning().orElseThrow()));
+            List<String> steps = assignShards(plan.zoning().orElseThrow());
+            lines.addAll(plan.provisional() ? ifConfirmed(steps, "Skipped the assignment of shards to zones.") : steps);
         }
         plan.sharded().forEach(collection -> {
             lines.add("");
@@ -48,15 +50,11 @@ final class PlanScript {
 
     /** Returns why a collection's steps need confirmation. Keys are chosen together, so one shard's log affects all. */
     static Optional<String> doubt(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
-        boolean provisional = plan.sharded().stream()
-                .map(each -> each.analysis().data())
-                .anyMatch(data -> data.isLoggedByShards()
-                        || data.indirectUses().contains(Dataset.IndirectUse.ABSENT_FROM_SHARD_LOG));
+        if (!plan.provisional()) {
+            return Optional.empty();
+        }
         return Advice.shardLogWarning(collection.analysis(), collection.choice().candidate())
-                .or(() -> provisional
-                        ? Optional.of(
-                                "Confirm this with sampled queries or the log of a router: the plan rests on the log or profile of a shard, which miscounts queries, joins and transactions.")
-                        : Optional.empty());
+                .or(() -> Optional.of(PROVISIONAL_WARNING));
     }
 
     private static List<String> ifConfirmed(List<String> steps, String otherwise) {

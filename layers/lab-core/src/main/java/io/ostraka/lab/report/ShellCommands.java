@@ -41,6 +41,7 @@ final class ShellCommands {
     private final String collation;
     private final String arguments;
     private final Optional<String> warning;
+    private final boolean needsConfirmation;
 
     /** MongoDB defines the zones and the refined key of a time series on its buckets. */
     private final boolean usesBuckets;
@@ -48,6 +49,7 @@ final class ShellCommands {
     ShellCommands(Analysis analysis, Candidate candidate) {
         this.candidate = candidate;
         warning = Advice.shardLogWarning(analysis, candidate);
+        needsConfirmation = analysis.data().needsConfirmation();
         collection = analysis.data().collection();
         usesBuckets = collection.isTimeSeries() && analysis.scenario().target() == Product.MONGODB;
         conflicts = KeyRules.conflictingIndexes(
@@ -85,6 +87,12 @@ final class ShellCommands {
             return lines;
         }
         List<String> zones = spreadDominantValues();
+        if (needsConfirmation && !zones.isEmpty()) {
+            lines.add(
+                    "// Confirm these zones with sampled queries or the log of a router: the log or profile of a shard can omit the queries that they would broadcast.");
+            zones.forEach(line -> lines.add("// " + line));
+            return lines;
+        }
         // On a second run the zones exist, and resharding would have to restate them.
         String guard =
                 zones.isEmpty() ? "" : "if (!db.getSiblingDB(\"config\").tags.findOne({ns: " + namespace + "})) ";

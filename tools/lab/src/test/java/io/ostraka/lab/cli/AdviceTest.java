@@ -379,6 +379,18 @@ class AdviceTest {
     }
 
     @Test
+    void zonesUnderTheCurrentKeyNeedConfirmationAfterTheLogOfAShard() throws IOException {
+        LabRun run = analyze(
+                i -> "tenant: " + (i >= 3_600 ? 777 : random.nextInt(500)),
+                i -> "{find: 'c', filter: {tenant: " + i + "}, shardVersion: {}}",
+                "--key={tenant: 1, _id: 'hashed'}",
+                "--current-key={tenant: 1, _id: 'hashed'}");
+        assertThat(run.json().getList("commands", String.class))
+                .anyMatch(line -> line.contains("updateZoneKeyRange"))
+                .allMatch(line -> line.startsWith("//"));
+    }
+
+    @Test
     void namesAndSpreadsATenantThatTookOverLately() throws IOException {
         LabRun run = analyze(
                 i -> "tenant: " + (i >= 3_600 && i % 5 > 0 ? 777 : random.nextInt(500)),

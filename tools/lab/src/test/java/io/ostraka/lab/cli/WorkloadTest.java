@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -401,18 +402,24 @@ class WorkloadTest {
                 .containsSubsequence("collMod", "unique: true", "globalUniqueIndexes: true");
     }
 
-    @Test
-    void oneCollectionInTheLogOfAShardMakesTheWholePlanProvisional() throws IOException {
-        for (String name : List.of("c.json", "d.json")) {
-            Files.write(
-                    directory.resolve(name),
-                    IntStream.range(0, 1_000).mapToObj(i -> "{_id: " + i + "}").toList());
-        }
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_000})
+    void oneCollectionInTheLogOfAShardMakesTheWholePlanProvisional(int documents) throws IOException {
+        Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, documents).mapToObj(i -> "{_id: " + i + "}").toList());
+        Files.write(
+                directory.resolve("d.json"),
+                IntStream.range(0, 1_000)
+                        .mapToObj(i -> "{_id: " + i + ", region: 'r" + i % 2 + "'}")
+                        .toList());
         Path log = Files.writeString(
                 directory.resolve("app.log"),
                 "{find: 'c', shardVersion: {}}\n{find: 'd', shardVersion: {}, databaseVersion: {}}");
-        assertThat(LabRun.of("--database=shop", "--dump", directory, "--queries", log)
-                        .out())
-                .contains("Skipped shop.c", "Skipped shop.d");
+        LabRun run = LabRun.of("--json", "--database=shop", "--zone-by=region", "--dump", directory, "--queries", log);
+        assertThat(run.out()).containsSubsequence("if (keysConfirmed)", "addShardToZone", "Skipped shop.d");
+        assertThat(run.json().getList("collections", Document.class))
+                .hasSize(2)
+                .allMatch(entry -> entry.getBoolean("unconfirmed", false));
     }
 }

@@ -57,14 +57,14 @@ public final class PlanFile {
 
     private static BsonDocument entry(BsonDocument listed) {
         BsonDocument entry = doc("namespace", listed.getString("namespace"));
+        if (Bsons.flag(listed, "unconfirmed")) {
+            entry.put("unconfirmed", BsonBoolean.TRUE);
+        }
         if (!listed.getBoolean("shard").getValue()) {
             return entry;
         }
         if (listed.getDocument("key").isEmpty()) {
             throw new IllegalArgumentException(text(entry, "namespace") + " has an empty shard key");
-        }
-        if (Bsons.flag(listed, "unconfirmed")) {
-            entry.put("unconfirmed", BsonBoolean.TRUE);
         }
         return Bsons.merge(
                 entry,
