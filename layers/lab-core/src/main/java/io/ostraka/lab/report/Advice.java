@@ -94,9 +94,19 @@ final class Advice {
             sentences.add(
                     "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
         }
+        alternatives(analysis).forEach(other -> sentences.add(comparison(best, other)));
+        return sentences;
+    }
+
+    /** Selects the keys that the explanation compares with the best one. */
+    static List<Candidate> alternatives(Analysis analysis) {
+        if (analysis.candidates().isEmpty()) {
+            return List.of();
+        }
+        Candidate best = analysis.candidates().getFirst();
         List<Candidate> others =
                 analysis.candidates().subList(1, analysis.candidates().size());
-        Stream.of(
+        return Stream.of(
                         others.stream().limit(1),
                         others.stream()
                                 .filter(other -> !other.key()
@@ -109,8 +119,7 @@ final class Advice {
                                 .limit(MAX_COSTS))
                 .flatMap(Function.identity())
                 .distinct()
-                .forEach(other -> sentences.add(comparison(best, other)));
-        return sentences;
+                .toList();
     }
 
     /** Warns against adopting a new key on the biased or incomplete evidence of a shard. */

@@ -32,18 +32,20 @@ record Table(String title, List<List<String>> rows, Set<Integer> textColumns) {
     private static final int CONTRASTED_KEYS = 5;
     private static final int TOP_SHAPES = 10;
 
-    /** Selects the best keys, the requested ones and those of a single field. */
+    /** Selects the best keys, the explained and requested ones, and those of a single field. */
     static List<Candidate> shown(Analysis analysis) {
         List<Candidate> all = analysis.candidates();
+        List<Candidate> explained = Advice.alternatives(analysis);
         return IntStream.range(0, all.size())
                 .filter(i -> i < TOP_KEYS
+                        || explained.contains(all.get(i))
                         || all.get(i).key().size() == 1
                         || analysis.requested().contains(all.get(i).key()))
                 .mapToObj(all::get)
                 .toList();
     }
 
-    /** Selects the chosen key, the current one, and the best keys that differ in  their problems. */
+    /** Selects the chosen key, the current one, and the best keys that differ in their problems. */
     static List<Candidate> contrasting(Analysis analysis, Candidate chosen) {
         Set<List<Object>> seen = new HashSet<>();
         List<Candidate> all = analysis.candidates().isEmpty() ? analysis.blocked() : analysis.candidates();

@@ -125,6 +125,11 @@ public record Growth(
                 leading, sample.documents(), (double) count / sample.total(), count / 2 / periods, scenario.shards());
         List<SampledDocument> recent = sample.recentInserts();
         int window = Math.min(recent.size(), MIN_INSERTS_PER_SHARD_AND_PERIOD * scenario.shards());
+        if (!recent.isEmpty()) {
+            double observed = observedShare(collection.table(), recent, scenario.shards());
+            // The balancer has already spread inserts from before the last period, which hides a rising key.
+            latest = recent.size() > sample.total() / 2 / periods ? Math.max(latest, observed) : observed;
+        }
         return new Growth(
                 splits,
                 chunkBytes,
@@ -132,7 +137,7 @@ public record Growth(
                 collection.dataShares(),
                 insertShares,
                 hottest / (count - count / 2),
-                recent.isEmpty() ? latest : observedShare(collection.table(), recent, scenario.shards()),
+                latest,
                 periodInserts,
                 recent.isEmpty()
                         ? periodInserts

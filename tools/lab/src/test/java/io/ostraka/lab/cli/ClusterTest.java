@@ -63,6 +63,20 @@ class ClusterTest {
         }
     }
 
+    @Test
+    void aRisingKeyStaysHotWhenTheObservedInsertsAreMuchOfTheCollection() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            client.getDatabase("shop")
+                    .getCollection("c")
+                    .insertMany(IntStream.range(0, 2_000)
+                            .mapToObj(i -> new Document("_id", i))
+                            .toList());
+            LabRun run = LabRun.of("--uri", cluster.connectionString(), "--collection=shop.c", "--shards=8", "--json");
+            assertThat(run.candidate("{_id: 1}").getDouble("latestInsertShare")).isEqualTo(1);
+        }
+    }
+
     @Tag("long")
     @Test
     void respectsAnExistingColocationGroupAndItsZones() {
