@@ -18,6 +18,7 @@ async function navigate() {
   current = page;
   document.title = `${ns ?? "Cluster"} · Ostraka`;
   document.querySelector("#title").textContent = ns ?? "Cluster";
+  document.querySelector("#status").textContent = "Loading…";
   document.querySelector("main").replaceChildren(...page.nodes);
   await refresh(page);
   requestAnimationFrame(() => setTimeout(() => performance.mark("drawn")));
