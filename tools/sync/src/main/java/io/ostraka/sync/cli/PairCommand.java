@@ -39,7 +39,7 @@ abstract class PairCommand extends TargetCommand {
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description = "Shard as in this plan from 'ostraka lab --database NAME --json FILE'.")
+            description = "Shard as in this plan from 'ostraka lab --database NAME --json > FILE'.")
     List<Path> plans = new ArrayList<>();
 
     @Override
