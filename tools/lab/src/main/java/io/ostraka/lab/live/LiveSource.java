@@ -243,12 +243,13 @@ public final class LiveSource implements AutoCloseable {
                                                 new Document(
                                                         "namespace",
                                                         collection.namespace().toString()))),
-                                        BsonDocument.class),
+                                        BsonDocument.class)
+                                .comment(Operation.ANALYSIS_COMMENT),
                         reader::add);
             }
         }
         if (sampled == 0) {
-            var _ = read("system.profile", profile.find(), reader::add);
+            var _ = read("system.profile", profile.find().comment(Operation.ANALYSIS_COMMENT), reader::add);
         } else {
             diagnostics.note(
                     "Sampled queries do not show transactions, which joins colocation would keep on one shard, or how busy each collection is. Pass a log with --queries to count these.");
@@ -266,7 +267,8 @@ public final class LiveSource implements AutoCloseable {
     }
 
     private boolean holds(MongoCollection<BsonDocument> profile, Document filter, int entries) {
-        return read("system.profile", profile.find(filter).limit(entries), _ -> {}) == entries;
+        return read("system.profile", profile.find(filter).limit(entries).comment(Operation.ANALYSIS_COMMENT), _ -> {})
+                == entries;
     }
 
     private long read(String source, Iterable<BsonDocument> records, Consumer<BsonDocument> consumer) {

@@ -60,6 +60,9 @@ class ClusterTest {
                                 .first())
                         .containsEntry("key", best.get("key"));
             }
+            assertThat(admin.runCommand(new Document("clusterTraffic", 1)).getList("shapes", Document.class))
+                    .extracting(shape -> shape.getString("command"))
+                    .containsOnly("insert");
         }
     }
 
