@@ -193,7 +193,7 @@ public final class SessionWriter {
     /**
      * Merges another shard's records: the higher txnNumber wins, and equal ones combine their statements. Idempotent.
      *
-     * @param records up to about a hundred records, including their overflow results
+     * @param records up to about a thousand records, including their overflow results
      */
     public void merge(List<SessionRecord> records, Operation operation) {
         if (records.isEmpty()) {

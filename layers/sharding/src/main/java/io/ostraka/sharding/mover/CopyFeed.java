@@ -97,12 +97,20 @@ public abstract class CopyFeed {
      * @param isUrgent sees every batch that is read, and returns whether to send it even if it is empty
      */
     protected final CatchUpBatch awaitChanges(
-            long after, int skip, Deadline poll, Predicate<CatchUpBatch> isUrgent, Operation operation) {
+            long after,
+            int skip,
+            CatchUpBatchSize size,
+            Deadline poll,
+            Predicate<CatchUpBatch> isUrgent,
+            Operation operation) {
+        int maxBytes =
+                size.next(parts.limits().rowsBytes(), after, skip, parts.clock().nanos());
         long from = after;
         while (true) {
             CompletableFuture<Void> changed = nextChange();
-            CatchUpBatch batch = read(from, from == after ? skip : 0);
+            CatchUpBatch batch = read(from, from == after ? skip : 0, maxBytes);
             if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
+                size.sent(batch.more(), parts.clock().nanos());
                 return batch;
             }
             from = batch.upTo();
@@ -115,7 +123,7 @@ public abstract class CopyFeed {
         }
     }
 
-    private CatchUpBatch read(long after, int skip) {
+    private CatchUpBatch read(long after, int skip, int maxBytes) {
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
             return OplogBatch.read(
@@ -123,6 +131,7 @@ public abstract class CopyFeed {
                             uuid,
                             after,
                             skip,
+                            maxBytes,
                             sessions,
                             parts,
                             (batch, entry) -> translate(view, collection, entry, batch))

@@ -21,6 +21,7 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
@@ -86,6 +87,8 @@ final class MigrationDonor {
     private final String self;
     private final KeyRange range;
     private final CloneBatchSize batchSize = new CloneBatchSize();
+    private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
+    private final CatchUpRounds rounds = new CatchUpRounds();
     private final Pull pull = new Pull();
     private final MoveSteps steps;
     private volatile boolean closed;
@@ -110,6 +113,22 @@ final class MigrationDonor {
 
     CloneBatchSize batchSize() {
         return batchSize;
+    }
+
+    CatchUpBatchSize catchUpSize() {
+        return catchUpSize;
+    }
+
+    void recordCatchUp(CatchUpBatch batch) {
+        switch (rounds.afterBatch(
+                batch.upTo(), batch.more(), parts.views().time(), parts.clock().nanos())) {
+            case CONTINUE -> pull.caughtUp(false);
+            case ENTER_CRITICAL_SECTION -> pull.caughtUp(true);
+            case ABORT ->
+                pull.failed(ErrorCode.OPERATION_FAILED.because(
+                        "The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.",
+                        plan.to()));
+        }
     }
 
     MovePlan plan() {

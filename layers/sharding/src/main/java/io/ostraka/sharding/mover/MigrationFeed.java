@@ -98,11 +98,10 @@ final class MigrationFeed extends CopyFeed {
         return awaitChanges(
                 request.after(),
                 request.skip(),
+                donation.catchUpSize(),
                 poll,
                 batch -> {
-                    // Under steady writes, a distant recipient is always one round trip behind.
-                    pull.caughtUp(batch.skip() == 0
-                            && (batch.changes().size() < parts.limits().lagRows() || !batch.more()));
+                    donation.recordCatchUp(batch);
                     return !request.drained() && batch.reachesCriticalSection();
                 },
                 operation);
@@ -145,7 +144,7 @@ final class MigrationFeed extends CopyFeed {
         }
         boolean stays = isNew || isIn && was.isPresent() && Arrays.equals(was.get(), is.get());
         if (stays) {
-            batch.put(row.after().orElseThrow());
+            batch.putWritten(header, row.after().orElseThrow());
         } else {
             BsonValue id = header.documentKey().orElseThrow().get("_id");
             batch.delete(id);

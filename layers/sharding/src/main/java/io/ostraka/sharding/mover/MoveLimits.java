@@ -11,7 +11,6 @@ import io.ostraka.core.check.Check;
  * @param rowsScanned rows of the oplog looked at for one batch
  * @param pollMillis how long a request for rows waits for the first one
  * @param blockedMillis how long writers may be blocked before the move goes back to following
- * @param lagRows fewer rows than this in a batch, and the recipient has caught up
  * @param silenceMillis how long the donor waits for the recipient before it asks what it does
  * @param abandonedMillis how long a receipt nobody works on stays before the recipient asks how the move was decided
  * @param callMillis within which one command between the two must be answered
@@ -23,12 +22,11 @@ public record MoveLimits(
         int rowsScanned,
         long pollMillis,
         long blockedMillis,
-        int lagRows,
         long silenceMillis,
         long abandonedMillis,
         long callMillis) {
     public static final MoveLimits DEFAULT =
-            new MoveLimits(1 << 20, 1 << 17, 1 << 20, 20_000, 100, 500, 200, 3_000, 30_000, 30_000);
+            new MoveLimits(1 << 20, 1 << 17, 1 << 20, 20_000, 100, 500, 3_000, 30_000, 30_000);
 
     /** @param busy whether clients are served */
     public int pageBytes(boolean busy) {

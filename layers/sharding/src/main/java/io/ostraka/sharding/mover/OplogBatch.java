@@ -8,8 +8,9 @@ import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -20,8 +21,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class OplogBatch {
 
+    /** Limits the time for reading a batch in which most updates are superseded. */
+    private static final long MAX_SUPERSEDED_BYTES = 64 << 20;
+
     private final SessionFeed.OfRows sessions;
-    private final List<CopiedChange> changes = new ArrayList<>();
+
+    /** In oplog order. An update's key is its RecordId; every other change has a key of its own. */
+    private final Map<Object, CopiedChange> changes = new LinkedHashMap<>();
+
+    private long supersededBytes;
     private int bytes;
     private long upTo;
     private int skip;
@@ -43,6 +51,7 @@ public final class OplogBatch {
             UUID collection,
             long after,
             int skip,
+            int maxBytes,
             SessionFeed sessions,
             MoverParts parts,
             BiConsumer<OplogBatch, OplogRow> translator) {
@@ -55,14 +64,15 @@ public final class OplogBatch {
             long time = after;
             for (Optional<OplogRow> next = reader.next(); next.isPresent(); next = reader.next()) {
                 OplogRow entry = next.get();
-                boolean full =
-                        batch.bytes + batch.sessions.bytes() >= limits.rowsBytes() || scanned >= limits.rowsScanned();
+                boolean full = batch.bytes + batch.sessions.bytes() >= maxBytes
+                        || scanned >= limits.rowsScanned()
+                        || batch.supersededBytes >= MAX_SUPERSEDED_BYTES;
                 if (full && entry.time() != time) {
                     batch.upTo = time;
                     batch.more = true;
                     return batch;
                 }
-                if (maySplit && batch.bytes >= limits.rowsBytes()) {
+                if (maySplit && batch.bytes >= maxBytes) {
                     batch.upTo = time - 1;
                     batch.skip = entry.number();
                     batch.more = true;
@@ -89,15 +99,30 @@ public final class OplogBatch {
                 && !header.moved();
     }
 
-    /** Adds an inserted or updated document. */
+    /** Adds the document that an entry wrote, and drops its previous update. Inserts stay, to keep a capped collection's order. */
+    public void putWritten(OplogRow.Header entry, RawDocument document) {
+        if (entry.kind() == OplogRow.Kind.INSERT) {
+            put(document);
+            return;
+        }
+        var record = entry.recordId().orElseThrow();
+        if (changes.remove(record) instanceof CopiedChange.Put(var superseded)) {
+            bytes -= superseded.size();
+            supersededBytes += superseded.size();
+        }
+        changes.put(record, new CopiedChange.Put(document.compact()));
+        bytes += document.size();
+    }
+
+    /** Adds a document to insert or replace. */
     public void put(RawDocument document) {
-        changes.add(new CopiedChange.Put(document.compact()));
+        changes.put(new Object(), new CopiedChange.Put(document.compact()));
         bytes += document.size();
     }
 
     /** Adds a deletion by {@code _id}. */
     public void delete(BsonValue id) {
-        changes.add(new CopiedChange.Delete(id));
+        changes.put(new Object(), new CopiedChange.Delete(id));
         bytes += new RawBuilder(64).put("i", id).size();
     }
 
@@ -107,6 +132,6 @@ public final class OplogBatch {
     }
 
     CatchUpBatch finish(long blockedAt) {
-        return new CatchUpBatch(changes, sessions.records(), upTo, skip, more, blockedAt);
+        return new CatchUpBatch(List.copyOf(changes.values()), sessions.records(), upTo, skip, more, blockedAt);
     }
 }

@@ -56,7 +56,7 @@ final class Pull {
         toDonor(() -> heardNanos = nanos);
     }
 
-    /** The recipient has applied all but a few rows, or not. */
+    /** Records whether the donor may enter the critical section. */
     void caughtUp(boolean is) {
         toDonor(() -> caughtUp = is);
     }

@@ -12,8 +12,8 @@ import java.util.UUID;
 
 /** Takes over records of retryable writes that a donor has sent. */
 public final class SessionIntake {
-    /** Records stored with one proposal. */
-    private static final int SESSIONS_AT_ONCE = 100;
+    /** Records stored with one proposal, which costs a round trip to the secondaries. */
+    private static final int SESSIONS_AT_ONCE = 1_000;
 
     private SessionIntake() {}
 

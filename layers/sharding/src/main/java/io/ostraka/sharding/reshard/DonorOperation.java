@@ -5,6 +5,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CloneBatchSize;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class DonorOperation {
     private final ReshardPlan plan;
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
+    private final Map<ShardId, CatchUpBatchSize> catchUpSizes = new ConcurrentHashMap<>();
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
     private long releasedUpTo;
     private final Bell bell = new Bell();
@@ -44,6 +46,10 @@ final class DonorOperation {
 
     CloneBatchSize batchSize(ShardId recipient) {
         return batchSizes.computeIfAbsent(recipient, _ -> new CloneBatchSize());
+    }
+
+    CatchUpBatchSize catchUpSize(ShardId recipient) {
+        return catchUpSizes.computeIfAbsent(recipient, _ -> new CatchUpBatchSize());
     }
 
     Bell bell() {

@@ -60,7 +60,12 @@ final class ReshardFeed extends CopyFeed {
                                         parts.limits().pollMillis(),
                                         Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount())));
         return awaitChanges(
-                after, skip, poll, batch -> batch.blockedAt() > after && batch.reachesCriticalSection(), operation);
+                after,
+                skip,
+                donor.catchUpSize(recipient),
+                poll,
+                batch -> batch.blockedAt() > after && batch.reachesCriticalSection(),
+                operation);
     }
 
     /** Scans in RecordId order. */
@@ -100,7 +105,7 @@ final class ReshardFeed extends CopyFeed {
         batch.addSession(entry.header());
         Optional<RawDocument> written = entry.after().filter(this::isForRecipient);
         if (written.isPresent()) {
-            batch.put(written.get());
+            batch.putWritten(entry.header(), written.get());
         } else {
             batch.delete(id);
             current.stream()

@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -27,6 +29,7 @@ class SlowOperationsTest {
     private static final String LARGE = "x".repeat(70_000);
     private static final String SESSION =
             "lsid: {id: UUID('00000000-0000-4000-8000-000000000001')}, txnNumber: NumberLong(1)";
+    private static final String MOVE_COLLECTION = "{moveCollection: 'd.plain', toShard: 'shard1'}";
     private static final Duration OVER_AN_HOUR = Duration.ofMinutes(62);
 
     private final Scheduler scheduler = new Scheduler(SEED);
@@ -179,6 +182,74 @@ class SlowOperationsTest {
             world.settle();
             assertThat(count("c", "{}")).isEqualTo(10);
         });
+    }
+
+    @Test
+    @Tag("long")
+    void reshardingCatchesUpWithMoreThanOneBatchOfWritesPerCommit() throws Exception {
+        simulate(() -> {
+            insert("plain", 20, LARGE);
+            world.slowLargeWrites(1, Duration.ofSeconds(1));
+            int rounds = moveUnderWrites(MOVE_COLLECTION, () -> increment("plain"));
+            assertThat(count("plain", "{n: " + rounds + "}")).isEqualTo(20);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void reshardingCatchesUpWithAFrequentlyUpdatedDocument() throws Exception {
+        simulate(() -> {
+            insert("plain", 1, "x".repeat(500_000));
+            world.slowLargeWrites(1, Duration.ofSeconds(3));
+            int rounds = moveUnderWrites(MOVE_COLLECTION, () -> {
+                increment("plain");
+                increment("plain");
+            });
+            assertThat(count("plain", "{n: " + 2 * rounds + "}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void migrationFinishesAlthoughWritesOutpaceTheRecipient() throws Exception {
+        simulate(() -> {
+            for (int i = 0; i < 3; i++) {
+                insert("c", 100, "x".repeat(4_000));
+            }
+            world.slowLargeWrites(1, Duration.ofSeconds(2));
+            int rounds = moveUnderWrites("{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}", () -> {
+                increment("c");
+                scheduler.pause(Duration.ofMillis(700).toNanos());
+            });
+            assertThat(count("c", "{n: " + rounds + "}")).isEqualTo(300);
+        });
+    }
+
+    private void increment(String collection) {
+        run("d", "{update: '" + collection + "', updates: [{q: {k: {$lt: 100}}, u: {$inc: {n: 1}}, multi: true}]}");
+    }
+
+    /** Repeats the writes, a second apart, until the command has finished. Returns how often they ran. */
+    private int moveUnderWrites(String command, Runnable writes) {
+        patience = Duration.ofMinutes(3);
+        AtomicBoolean done = new AtomicBoolean();
+        AtomicInteger rounds = new AtomicInteger();
+        World.together(List.of(
+                () -> {
+                    while (!done.get()) {
+                        writes.run();
+                        rounds.incrementAndGet();
+                        scheduler.pause(Duration.ofSeconds(1).toNanos());
+                    }
+                },
+                () -> {
+                    try {
+                        run("admin", command);
+                    } finally {
+                        done.set(true);
+                    }
+                }));
+        return rounds.get();
     }
 
     /** Runs a scenario in which shard0 owns the keys of {@code d.c} below 100, and shard1 the others. */
