@@ -103,6 +103,8 @@ public final class ReshardWriter {
             stream.progress.ifPresent(name -> batch.store(name, progress));
             proposed = true;
             parts.proposer().propose(locks, batch.changes, operation);
+            // Streams commit concurrently. Of two that insert one _id, the later one sees both documents here.
+            batch.shared.addAll(sharedAmong(batch.insertedIds));
             return new Written(batch.inserted, batch.updated, batch.deleted, batch.shared);
         } finally {
             if (!proposed) {
@@ -113,16 +115,20 @@ public final class ReshardWriter {
 
     /** Whether several documents here have an {@code _id}. */
     public boolean isShared(BsonValue value) {
+        return !sharedAmong(List.of(value)).isEmpty();
+    }
+
+    private List<BsonValue> sharedAmong(List<BsonValue> ids) {
+        if (ids.isEmpty()) {
+            return ids;
+        }
         try (View view = parts.views().open()) {
             CollectionEntry target = view.catalog().get(stream.target);
-            KeyString id = idKey(target, value);
-            int found = 0;
             try (KeyLookup equal = view.lookup(target.idIndex())) {
-                for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
-                    found++;
-                }
+                return ids.stream()
+                        .filter(id -> equal.first(idKey(target, id).bytes()) && equal.next())
+                        .toList();
             }
-            return found > 1;
         }
     }
 
@@ -152,6 +158,7 @@ public final class ReshardWriter {
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
         private final Map<RecordId, RawDocument> now = new HashMap<>();
         private final List<BsonValue> shared = new ArrayList<>();
+        private final List<BsonValue> insertedIds = new ArrayList<>();
         private final KeyLookup equalIds;
         private final UnsortedSeries unsorted;
         private int inserted;
@@ -194,6 +201,7 @@ public final class ReshardWriter {
                 RecordId fresh = stream.donorRanges.isPresent() ? term.nextRecord(target) : next(view, target);
                 changes.copy(target, fresh, document, keys);
                 had.add(fresh);
+                insertedIds.add(document.get("_id"));
                 now.put(fresh, document);
                 inserted++;
             } else {

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
@@ -50,8 +49,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     private final List<ReshardStream> streams = new ArrayList<>();
     private final Thread scanner;
     private final Bell bell = new Bell();
-    /** Also guards the suspects. */
-    private final ReentrantLock applying = new ReentrantLock();
+    private final ReentrantLock suspectsLock = new ReentrantLock();
 
     private final Set<BsonValue> suspects = new LinkedHashSet<>();
     private final long began;
@@ -139,18 +137,13 @@ final class RecipientOperation implements ReshardStream.Owner {
     }
 
     @Override
-    public Lock applying() {
-        return applying;
-    }
-
-    @Override
     public void advanced(List<BsonValue> duplicates) {
         duplicates.forEach(this::suspect);
         bell.ring();
     }
 
     private void suspect(BsonValue id) {
-        applying.lock();
+        suspectsLock.lock();
         try {
             if (suspectsIncomplete || !suspects.add(id)) {
                 return;
@@ -161,7 +154,7 @@ final class RecipientOperation implements ReshardStream.Owner {
                 suspectsIncomplete = suspectBytes > MAX_SUSPECT_BYTES / 2;
             }
         } finally {
-            applying.unlock();
+            suspectsLock.unlock();
         }
     }
 
@@ -215,7 +208,7 @@ final class RecipientOperation implements ReshardStream.Owner {
             throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
                     "Resharding timed out in the critical section: a recipient had not applied all donor oplog entries");
         }
-        applying.lock();
+        suspectsLock.lock();
         try {
             recheckSuspects();
             if (!suspects.isEmpty()) {
@@ -227,7 +220,7 @@ final class RecipientOperation implements ReshardStream.Owner {
                         "A recipient must scan for duplicate _id values again");
             }
         } finally {
-            applying.unlock();
+            suspectsLock.unlock();
         }
     }
 

@@ -24,7 +24,6 @@ import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -43,9 +42,6 @@ final class ReshardStream extends CopyStream {
     interface Owner {
         /** Reports progress, and the {@code _id}s that another donor's document also had. */
         void advanced(List<BsonValue> duplicates);
-
-        /** Returns the lock under which changes are applied, so that streams see each other's {@code _id}s. */
-        Lock applying();
 
         void failed(CommandException error);
     }
@@ -162,15 +158,9 @@ final class ReshardStream extends CopyStream {
     protected void applyChanges(CatchUpBatch batch, CopyPosition next) {
         boolean acknowledges = plan.isRevert() && nextAcknowledgment.hasPassed();
         if (!batch.changes().isEmpty() || acknowledges) {
-            Lock applying = owner.applying();
-            applying.lock();
-            try {
-                ReshardWriter.Written written = writer.apply(batch.changes(), stored(next), writing());
-                counts.applied(written);
-                owner.advanced(written.shared());
-            } finally {
-                applying.unlock();
-            }
+            ReshardWriter.Written written = writer.apply(batch.changes(), stored(next), writing());
+            counts.applied(written);
+            owner.advanced(written.shared());
         }
         if (acknowledges) {
             acknowledged = next.upTo();

@@ -7,6 +7,7 @@ import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ class SlowOperationsTest {
 
     private final Scheduler scheduler = new Scheduler(SEED);
     private final LossyNetwork network = new LossyNetwork(scheduler, SEED, 0, 0);
+    private int shards = 2;
     private World world;
     private Client client;
     private Duration patience = Duration.ofMinutes(10);
@@ -225,6 +227,41 @@ class SlowOperationsTest {
         });
     }
 
+    @Test
+    @Tag("long")
+    void reshardingAppliesTheLastWritesOfAllDonorsAtOnce() throws Exception {
+        shards = 12;
+        simulate(() -> {
+            run("admin", "{shardCollection: 'd.spread', key: {k: 'hashed'}}");
+            insert("spread", 100, LARGE);
+            world.slowLargeWrites(1, Duration.ofMillis(900));
+            int rounds =
+                    moveUnderWrites("{unshardCollection: 'd.spread', toShard: 'shard1'}", () -> increment("spread"));
+            assertThat(count("spread", "{n: " + rounds + "}")).isEqualTo(100);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void reshardingFindsAnIdThatTwoDonorsSendAtOnce() throws Exception {
+        shards = 3;
+        simulate(() -> {
+            world.slowLargeWrites(2, Duration.ofSeconds(3));
+            AtomicBoolean inserted = new AtomicBoolean();
+            network.observe(frame -> {
+                if (new String(frame, StandardCharsets.ISO_8859_1).contains(VerifyRequest.NAME)
+                        && !inserted.getAndSet(true)) {
+                    run(
+                            "d",
+                            "{insert: 'c', documents: [{_id: 1, k: 1, text: 'LARGE'}, {_id: 1, k: 101, text: 'LARGE'}]}"
+                                    .replace("LARGE", LARGE));
+                }
+            });
+            assertThatThrownBy(() -> run("admin", "{unshardCollection: 'd.c', toShard: 'shard2'}"))
+                    .hasMessageContaining("same _id");
+        });
+    }
+
     private void increment(String collection) {
         run("d", "{update: '" + collection + "', updates: [{q: {k: {$lt: 100}}, u: {$inc: {n: 1}}, multi: true}]}");
     }
@@ -257,8 +294,8 @@ class SlowOperationsTest {
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
-                try (World started =
-                        new World(scheduler, new Random(SEED), network, folder.path(), resources, Mutant.NONE, 2)) {
+                try (World started = new World(
+                        scheduler, new Random(SEED), network, folder.path(), resources, Mutant.NONE, shards)) {
                     world = started;
                     client = world.client();
                     run("admin", "{enableSharding: 'd', primaryShard: 'shard0'}");
