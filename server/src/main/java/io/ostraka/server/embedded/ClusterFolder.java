@@ -3,6 +3,7 @@ package io.ostraka.server.embedded;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.process.StartRefused;
+import io.ostraka.storage.directory.DataFolder;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
@@ -48,6 +49,7 @@ record ClusterFolder(Path path, boolean temporary, String key, int shards, int m
                 key = stored.getProperty("key");
             }
             ClusterFolder folder = new ClusterFolder(path, false, key, shards, members);
+            DataFolder.checkUnused(folder.config());
             folder.write();
             return folder;
         } catch (IOException e) {

@@ -13,8 +13,12 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,6 +37,9 @@ public final class DataFolder implements AutoCloseable {
     private static final Pattern DATA_FILES = Pattern.compile(
             "(db|local)(\\.previous|\\.next)?|raft(\\.recover|\\.applied)?|spill|CURRENT|cluster\\.properties|\\d{8}"
                     + "|unfinished-restore|WiredTiger.*|.*\\.wt|storage\\.bson");
+
+    /** This process's locks, by file. It must not open such a file again: closing any descriptor releases a POSIX lock. */
+    private static final Map<Object, FileLock> HELD = new ConcurrentHashMap<>();
 
     private final Path path;
     private final FileChannel channel;
@@ -57,9 +64,13 @@ public final class DataFolder implements AutoCloseable {
         FileChannel channel = null;
         try {
             PrivateFiles.createDirectory(path);
+            if (isHeld(path)) {
+                throw inUse(path);
+            }
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = tryLock(path, channel);
             Stamp stamp = stamp(path, program, fresh);
+            HELD.put(lockKey(path), lock);
             return new DataFolder(path, channel, lock, stamp);
         } catch (IOException e) {
             closeQuietly(channel, e);
@@ -70,11 +81,33 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Whether another process has the directory open. */
+    private static Object lockKey(Path path) throws IOException {
+        Path file = path.resolve(LOCK).toRealPath();
+        return Objects.requireNonNullElse(
+                Files.readAttributes(file, BasicFileAttributes.class).fileKey(), file);
+    }
+
+    private static boolean isHeld(Path path) throws IOException {
+        return Files.exists(path.resolve(LOCK)) && HELD.containsKey(lockKey(path));
+    }
+
+    /** Throws {@link FolderRefused} if a process has the directory open. Creates nothing. */
+    public static void checkUnused(Path path) throws IOException {
+        if (Files.exists(path.resolve(LOCK)) && isLocked(path)) {
+            throw inUse(path);
+        }
+    }
+
+    /** Whether any process has the directory open. */
     public static boolean isLocked(Path path) throws IOException {
+        if (isHeld(path)) {
+            return true;
+        }
         try (FileChannel file = FileChannel.open(path.resolve(LOCK), StandardOpenOption.WRITE);
                 FileLock held = file.tryLock()) {
             return held == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
         }
     }
 
@@ -86,10 +119,14 @@ public final class DataFolder implements AutoCloseable {
             lock = null;
         }
         if (lock == null) {
-            throw new FolderRefused("The directory " + path
-                    + " is in use by another instance. Stop that one first, or choose another directory.");
+            throw inUse(path);
         }
         return lock;
+    }
+
+    private static FolderRefused inUse(Path path) {
+        return new FolderRefused("The directory " + path
+                + " is in use by another instance. Stop that one first, or choose another directory.");
     }
 
     private static Stamp stamp(Path path, String program, Supplier<Stamp> fresh) throws IOException {
@@ -203,6 +240,7 @@ public final class DataFolder implements AutoCloseable {
 
     @Override
     public void close() {
+        HELD.values().remove(lock);
         try {
             lock.release();
             channel.close();

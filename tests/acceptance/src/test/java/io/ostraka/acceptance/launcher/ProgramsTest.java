@@ -359,7 +359,7 @@ class ProgramsTest {
                     client.getDatabase("d").getCollection("c").insertOne(new Document("x", i));
                 }
             }
-            expect(100, "in use", "cluster", "--data", data.toString(), "--port", "0");
+            expect(100, "in use", "cluster", "--data", data.toString(), "--port", "0", "--auth");
             assertThat(cluster.stop()).as(cluster.output()).isZero();
         }
         Path moved = Files.move(data, folder.resolve("moved"));

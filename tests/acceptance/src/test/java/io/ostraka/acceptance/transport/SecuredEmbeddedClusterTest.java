@@ -31,6 +31,10 @@ class SecuredEmbeddedClusterTest {
     @Test
     void connectionStringsCarryCredentialsThatEveryProcessRequires() throws Exception {
         try (var cluster = EmbeddedCluster.start(settings().withAuthentication("p@ss w/rd+%"))) {
+            assertThatThrownBy(
+                            () -> EmbeddedCluster.start(settings().withShards(2).withAuthentication()))
+                    .hasMessageContaining("in use");
+            assertThat(directory.resolve("cluster.properties")).content().contains("shards=1");
             for (String uri : List.of(
                     cluster.connectionString(), cluster.shardConnectionString(0), cluster.configConnectionString())) {
                 try (MongoClient root = MongoClients.create(uri);
