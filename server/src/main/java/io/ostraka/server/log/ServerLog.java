@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.ostraka.core.file.LogFiles;
 import io.ostraka.wire.common.RecentLog;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,6 +48,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
     private final AtomicLong queuedChars = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean();
     private long retainedChars;
+    private boolean mayEndMidLine = true;
     private OutputStream out;
 
     ServerLog(Optional<Path> file, Rotation rotation, PrintStream terminal) {
@@ -187,8 +189,11 @@ public final class ServerLog implements RecentLog, AutoCloseable {
             return;
         }
         try {
-            out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            String start = mayEndMidLine ? LogFiles.missingNewline(file.orElseThrow()) : "";
+            out.write((start + line + "\n").getBytes(StandardCharsets.UTF_8));
+            mayEndMidLine = false;
         } catch (IOException e) {
+            mayEndMidLine = true;
             terminal.println(line);
         }
     }

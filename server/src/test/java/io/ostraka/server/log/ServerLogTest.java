@@ -45,6 +45,18 @@ class ServerLogTest {
         }
     }
 
+    @Test
+    void startsANewLineAfterATruncatedOne(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("log");
+        try (ServerLog log = logTo(file)) {
+            log.rotate();
+            Files.writeString(file, "{trunc");
+            log.write(event("first"));
+            log.write(event("second"));
+        }
+        assertThat(Files.readAllLines(file)).hasSize(3).startsWith("{trunc");
+    }
+
     private static ServerLog logTo(Path file) {
         return new ServerLog(
                 Optional.of(file),

@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.Secrets;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.file.LogFiles;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Effect;
@@ -206,7 +207,12 @@ public final class AuditLog {
                 Files.createFile(
                         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
-            Files.writeString(path, line, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.writeString(
+                    path,
+                    LogFiles.missingNewline(path) + line,
+                    StandardCharsets.UTF_8,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
         } finally {
             lock.unlock();
         }
