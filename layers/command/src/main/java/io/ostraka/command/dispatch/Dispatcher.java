@@ -376,6 +376,23 @@ public final class Dispatcher {
         }
     }
 
+    /** Routers resend any command after an error that says it did not run, so one that has written must report another. */
+    private static CommandException preventResend(CommandException failed, Operation operation) {
+        if (!failed.code().meansNotRun()
+                || !operation.writes().mayHaveApplied()
+                || operation.options().txnNumber().isPresent()) {
+            return failed;
+        }
+        ErrorCode code = switch (failed.code()) {
+            case SHUTDOWN_IN_PROGRESS -> ErrorCode.INTERRUPTED_AT_SHUTDOWN;
+            case RESOURCE_EXHAUSTED -> ErrorCode.OPERATION_FAILED;
+            default -> ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
+        };
+        return code.because(
+                "The %s command may have been partly applied: %s",
+                operation.command(), String.valueOf(failed.getMessage()));
+    }
+
     private <R> RawDocument runAdmitted(Command<R> command, String namespace, Fields fields, Operation operation) {
         R request = parse(command, fields);
         fields.refuseUnknown();
@@ -398,8 +415,9 @@ public final class Dispatcher {
             }
             return answer;
         } catch (CommandException failed) {
-            error = Optional.of(failed);
-            throw RetryLabels.on(failed, operation);
+            CommandException reported = preventResend(failed, operation);
+            error = Optional.of(reported);
+            throw RetryLabels.on(reported, operation);
         } finally {
             operations.end(operation);
             if (!operation.writes().effects().isEmpty()) {

@@ -712,6 +712,18 @@ public enum ErrorCode {
         return kind;
     }
 
+    /** Whether a member that returns this code has written nothing, so that any command can be resent. */
+    public boolean meansNotRun() {
+        return switch (this) {
+            case NOT_WRITABLE_PRIMARY,
+                    NOT_PRIMARY_NO_SECONDARY_OK,
+                    NOT_PRIMARY_OR_SECONDARY,
+                    SHUTDOWN_IN_PROGRESS,
+                    RESOURCE_EXHAUSTED -> true;
+            default -> false;
+        };
+    }
+
     /** The code of a number received from another process, if it is one of ours. */
     public static Optional<ErrorCode> of(int number) {
         return Optional.ofNullable(BY_NUMBER.get(number));

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 public final class OperationWrites {
     private final AtomicLong time = new AtomicLong();
     private final Effects effects = new Effects();
+    private final AtomicLong unrejected = new AtomicLong();
     private volatile boolean proposed;
     private volatile Optional<BsonTimestamp> admittedAt = Optional.empty();
     private volatile boolean dependsOnOtherShards;
@@ -21,6 +22,17 @@ public final class OperationWrites {
 
     void markProposed() {
         proposed = true;
+        unrejected.incrementAndGet();
+    }
+
+    /** Records that one proposal was rejected before it reached the log. */
+    public void markRejected() {
+        unrejected.decrementAndGet();
+    }
+
+    /** Whether any proposal was applied, or still can be. */
+    public boolean mayHaveApplied() {
+        return unrejected.get() > 0;
     }
 
     boolean hasProposed() {

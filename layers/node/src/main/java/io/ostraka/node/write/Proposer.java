@@ -217,6 +217,7 @@ public final class Proposer {
                 changes.applied();
             }
             case Fate.Refused(var reason) -> {
+                operation.writes().markRejected();
                 changes.refused();
                 throw reason;
             }

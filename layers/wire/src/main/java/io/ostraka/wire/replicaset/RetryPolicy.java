@@ -36,10 +36,7 @@ public enum RetryPolicy {
             ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE);
 
     boolean allowsRetry(CommandException error) {
-        boolean didNotRun = isNotPrimary(error)
-                || error.code() == ErrorCode.SHUTDOWN_IN_PROGRESS
-                || error.code() == ErrorCode.RESOURCE_EXHAUSTED
-                || ClusterClient.wasNotSent(error);
+        boolean didNotRun = error.code().meansNotRun() || ClusterClient.wasNotSent(error);
         return didNotRun || (this != AT_MOST_ONCE && error.code().kind() == ErrorCode.Kind.FAILOVER);
     }
 
