@@ -33,6 +33,11 @@ public final class CatchUpBatchSize {
         return factor * usual;
     }
 
+    /** Returns the current multiple of the usual size. */
+    synchronized int factor() {
+        return factor;
+    }
+
     synchronized void sent(boolean full, long nanos) {
         this.full = full;
         sentNanos = nanos;

@@ -65,7 +65,7 @@ final class MigrationDonor {
 
     private static final long MAX_CATCH_UP_MILLIS = 20_000;
     private static final int MAX_LATE_CATCH_UPS = 7;
-    private static final int MAX_ATTEMPTS = 1_000;
+    private static final int MAX_LATE_WRITES = 1_000;
 
     /** Aborts a migration whose recipient is reachable but cannot connect to the donor. */
     private static final int MAX_SILENT_RESTARTS = 40;
@@ -89,12 +89,16 @@ final class MigrationDonor {
     private final CloneBatchSize batchSize = new CloneBatchSize();
     private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
     private final CatchUpRounds rounds = new CatchUpRounds();
+    private final CatchUpLag lag = new CatchUpLag();
     private final Pull pull = new Pull();
     private final MoveSteps steps;
     private volatile boolean closed;
 
-    /** The critical sections in which the recipient did not finish. Each doubles its time for the next. */
+    /** The critical sections in which the recipient had fetched the whole oplog but did not finish. */
     private int lateCatchUps;
+
+    /** The critical sections in which running writes did not finish. */
+    private int lateWrites;
 
     private BsonDocument sent = new BsonDocument();
 
@@ -120,15 +124,16 @@ final class MigrationDonor {
     }
 
     void recordCatchUp(CatchUpBatch batch) {
-        switch (rounds.afterBatch(
-                batch.upTo(), batch.more(), parts.views().time(), parts.clock().nanos())) {
-            case CONTINUE -> pull.caughtUp(false);
-            case ENTER_CRITICAL_SECTION -> pull.caughtUp(true);
-            case ABORT ->
-                pull.failed(ErrorCode.OPERATION_FAILED.because(
-                        "The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.",
-                        plan.to()));
+        long oplogEnd = parts.views().time();
+        lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
+        if (lag.isDiverging()) {
+            pull.failed(ErrorCode.OPERATION_FAILED.because(
+                    "The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.",
+                    plan.to()));
         }
+        int changes = batch.changes().size() / catchUpSize.factor();
+        pull.caughtUp(rounds.afterBatch(
+                batch.upTo(), batch.more(), changes, oplogEnd, parts.clock().nanos()));
     }
 
     MovePlan plan() {
@@ -269,11 +274,11 @@ final class MigrationDonor {
                             "The recipient did not catch up in %d critical sections. Check its load and the network, then retry.",
                             lateCatchUps));
                 }
-                if (attempts == MAX_ATTEMPTS) {
+                if (lateWrites == MAX_LATE_WRITES) {
                     return Optional.of(String.format(
                             Locale.ROOT,
                             "Running writes did not finish in %d critical sections. Retry when long updates and deletes have ended.",
-                            attempts));
+                            lateWrites));
                 }
                 parts.counters().increment(ShardCount.STEPS_BACK);
                 steps.at(MoveSteps.Step.FOLLOW);
@@ -417,7 +422,7 @@ final class MigrationDonor {
                             ident(),
                             range,
                             Operation.ofProcess("moveRange", "admin", Deadline.in(parts.clock(), millis)));
-            Deadline bound = Deadline.in(parts.clock(), Math.min(MAX_CATCH_UP_MILLIS, millis << lateCatchUps));
+            Deadline bound = Deadline.in(parts.clock(), Math.min(MAX_CATCH_UP_MILLIS, millis * rounds.beginSection()));
             Operation draining = Operation.ofProcess("moveRange", "admin", bound);
             pull.blockAt(time());
             while (pull.drained().isEmpty()) {
@@ -430,7 +435,11 @@ final class MigrationDonor {
                     (parts.clock().nanos() - began) / 1000);
             return true;
         } catch (CommandException e) {
-            lateCatchUps += pull.blockedAt() >= 0 ? 1 : 0;
+            if (pull.blockedAt() < 0) {
+                lateWrites++;
+            } else if (!rounds.sectionTimedOut()) {
+                lateCatchUps++;
+            }
             pull.unblock();
             unblock(MigrationDonorState.FOLLOWING);
             if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {

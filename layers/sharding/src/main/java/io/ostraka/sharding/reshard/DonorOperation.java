@@ -6,6 +6,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.CatchUpBatchSize;
+import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CloneBatchSize;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class DonorOperation {
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
     private final Map<ShardId, CatchUpBatchSize> catchUpSizes = new ConcurrentHashMap<>();
+    private final Map<ShardId, CatchUpLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
     private long releasedUpTo;
     private final Bell bell = new Bell();
@@ -50,6 +52,10 @@ final class DonorOperation {
 
     CatchUpBatchSize catchUpSize(ShardId recipient) {
         return catchUpSizes.computeIfAbsent(recipient, _ -> new CatchUpBatchSize());
+    }
+
+    CatchUpLag lag(ShardId recipient) {
+        return lags.computeIfAbsent(recipient, _ -> new CatchUpLag());
     }
 
     Bell bell() {

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -10,6 +11,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CopyFeed;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.OplogBatch;
@@ -59,13 +61,28 @@ final class ReshardFeed extends CopyFeed {
                                 : Math.max(
                                         parts.limits().pollMillis(),
                                         Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount())));
-        return awaitChanges(
+        CatchUpBatch changes = awaitChanges(
                 after,
                 skip,
                 donor.catchUpSize(recipient),
                 poll,
                 batch -> batch.blockedAt() > after && batch.reachesCriticalSection(),
                 operation);
+        // A retained layout follows the collection until the resharding is finalized, however far behind it is.
+        if (!donor.plan().isRevert()) {
+            checkLag(changes);
+        }
+        return changes;
+    }
+
+    private void checkLag(CatchUpBatch batch) {
+        CatchUpLag lag = donor.lag(recipient);
+        lag.afterBatch(batch.upTo(), batch.more(), parts.views().time());
+        if (lag.isDiverging()) {
+            throw ErrorCode.OPERATION_FAILED.because(
+                    "Resharding of '%s' cannot catch up: for over an hour, it was written faster than shard '%s' could copy it. Retry when there are fewer writes.",
+                    donor.plan().namespace(), recipient);
+        }
     }
 
     /** Scans in RecordId order. */

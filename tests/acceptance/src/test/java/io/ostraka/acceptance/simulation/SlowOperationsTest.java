@@ -262,13 +262,41 @@ class SlowOperationsTest {
         });
     }
 
+    @Test
+    @Tag("long")
+    void migrationThrottlesWritersOfLargeDocuments() throws Exception {
+        simulate(() -> {
+            insert("c", 20, LARGE);
+            network.slowLargeReplies(Duration.ofSeconds(3));
+            int rounds =
+                    moveUnderWrites("{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}", () -> insert("c", 10, LARGE));
+            assertThat(count("c", "{}")).isEqualTo(20 + 10 * rounds);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void reshardingFailsIfItsLagKeepsGrowing() throws Exception {
+        simulate(() -> {
+            insert("plain", 1, LARGE);
+            patience = Duration.ofHours(4);
+            world.slowLargeWrites(1, Duration.ofMinutes(3));
+            assertThatThrownBy(() -> moveUnderWrites(MOVE_COLLECTION, () -> {
+                        insert("plain", 10, LARGE);
+                        scheduler.pause(Duration.ofSeconds(80).toNanos());
+                    }))
+                    .hasStackTraceContaining("faster than shard 'shard1'");
+            world.slowLargeWrites(1, Duration.ZERO);
+            run("admin", MOVE_COLLECTION);
+        });
+    }
+
     private void increment(String collection) {
         run("d", "{update: '" + collection + "', updates: [{q: {k: {$lt: 100}}, u: {$inc: {n: 1}}, multi: true}]}");
     }
 
     /** Repeats the writes, a second apart, until the command has finished. Returns how often they ran. */
     private int moveUnderWrites(String command, Runnable writes) {
-        patience = Duration.ofMinutes(3);
         AtomicBoolean done = new AtomicBoolean();
         AtomicInteger rounds = new AtomicInteger();
         World.together(List.of(
@@ -320,7 +348,9 @@ class SlowOperationsTest {
             batch.add(new BsonDocument("k", new BsonInt32(key)).append("text", new BsonString(text)));
             if (batch.size() == 100 || key == count - 1) {
                 var _ = client.once(
-                        "d", new BsonDocument("insert", new BsonString(collection)).append("documents", batch));
+                        "d",
+                        new BsonDocument("insert", new BsonString(collection)).append("documents", batch),
+                        patience.toMillis());
                 batch.clear();
             }
         }
