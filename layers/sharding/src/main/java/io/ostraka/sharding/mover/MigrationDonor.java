@@ -87,6 +87,7 @@ final class MigrationDonor {
     private final String self;
     private final KeyRange range;
     private final CloneBatchSize batchSize = new CloneBatchSize();
+    private final CloneLimit cloneLimit = new CloneLimit();
     private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
     private final CatchUpRounds rounds = new CatchUpRounds();
     private final CatchUpLag lag = new CatchUpLag();
@@ -117,6 +118,10 @@ final class MigrationDonor {
 
     CloneBatchSize batchSize() {
         return batchSize;
+    }
+
+    CloneLimit cloneLimit() {
+        return cloneLimit;
     }
 
     CatchUpBatchSize catchUpSize() {

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
 
@@ -54,7 +55,9 @@ final class MigrationFeed extends CopyFeed {
     @Override
     protected boolean scan(View view, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
         ShardKey key = key(entry);
-        KeyIndex.Visitor visitor = (position, id) -> batch.add(position, view.document(entry, id));
+        Predicate<RecordId> included = donation.cloneLimit().included(view, entry);
+        KeyIndex.Visitor visitor =
+                (position, id) -> batch.add(position, included.test(id) ? view.document(entry, id) : Optional.empty());
         if (entry.capped().isPresent()) {
             return inInsertionOrder(view, entry, after, visitor);
         }

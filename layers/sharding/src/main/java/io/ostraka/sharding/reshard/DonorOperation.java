@@ -8,6 +8,7 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CloneBatchSize;
+import io.ostraka.sharding.mover.CloneLimit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,6 +24,7 @@ final class DonorOperation {
     private final Map<ShardId, CatchUpBatchSize> catchUpSizes = new ConcurrentHashMap<>();
     private final Map<ShardId, CatchUpLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
+    private final CloneLimit cloneLimit = new CloneLimit();
     private long releasedUpTo;
     private final Bell bell = new Bell();
     private volatile long blockedAt = -1;
@@ -48,6 +50,10 @@ final class DonorOperation {
 
     CloneBatchSize batchSize(ShardId recipient) {
         return batchSizes.computeIfAbsent(recipient, _ -> new CloneBatchSize());
+    }
+
+    CloneLimit cloneLimit() {
+        return cloneLimit;
     }
 
     CatchUpBatchSize catchUpSize(ShardId recipient) {

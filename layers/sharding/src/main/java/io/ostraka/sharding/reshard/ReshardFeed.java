@@ -22,6 +22,7 @@ import io.ostraka.storage.RecordStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -89,13 +90,14 @@ final class ReshardFeed extends CopyFeed {
     @Override
     protected boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
         boolean ownsAll = view.hasNoOrphans(collection);
+        Predicate<RecordId> included = donor.cloneLimit().included(view, collection);
         try (RecordScan records = new RecordScan(
                 view.store(),
                 new RecordStore(collection.ident()),
                 after.map(position -> RecordId.of(position).number()).orElse(0L))) {
             for (int scanned = 0; scanned < parts.limits().rowsScanned(); scanned++) {
                 byte[] next = records.next();
-                if (next == null) {
+                if (next == null || !included.test(records.id())) {
                     return true;
                 }
                 Optional<RawDocument> selected = Optional.of(RawDocument.of(next))

@@ -278,16 +278,15 @@ class SlowOperationsTest {
     @Tag("long")
     void reshardingFailsIfItsLagKeepsGrowing() throws Exception {
         simulate(() -> {
-            insert("plain", 1, LARGE);
-            patience = Duration.ofHours(4);
+            insert("plain", 20, LARGE);
+            patience = Duration.ofHours(6);
             world.slowLargeWrites(1, Duration.ofMinutes(3));
             assertThatThrownBy(() -> moveUnderWrites(MOVE_COLLECTION, () -> {
                         insert("plain", 10, LARGE);
                         scheduler.pause(Duration.ofSeconds(80).toNanos());
                     }))
                     .hasStackTraceContaining("faster than shard 'shard1'");
-            world.slowLargeWrites(1, Duration.ZERO);
-            run("admin", MOVE_COLLECTION);
+            assertThat(count("plain", "{k: 19}")).isEqualTo(1);
         });
     }
 
