@@ -25,20 +25,32 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SlowDownloadTest {
     @Test
-    void leaseOutlivesALongLogDownload(@TempDir Path directory, @TempDir Path archive) throws IOException {
+    void leasesOutliveALongLogDownload(@TempDir Path directory, @TempDir Path archive) throws IOException {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
             cluster.shard("shard0", 1);
             try (MongoClient client = MongoClients.create("mongodb://" + cluster.router());
                     Server router = new Server("mongodb://" + cluster.router(), "d");
                     Server shard =
                             new Server("mongodb://" + cluster.members("shard0").getFirst(), "admin")) {
-                assertThat(shard.run("{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['"
-                                + BackupSpecs.READ_LOG.name()
-                                + "'], failInternalCommands: true, blockConnection: true, blockTimeMS: 14000}}"))
-                        .doesNotContainKey("errmsg");
                 StringWriter output = new StringWriter();
-                PrintWriter writer = new PrintWriter(output);
                 CompletableFuture<Boolean> stop = new CompletableFuture<>();
+                PrintWriter writer = new PrintWriter(output) {
+                    private int backups;
+
+                    @Override
+                    public void write(String text) {
+                        super.write(text);
+                        if (text.startsWith("Copied")) {
+                            backups++;
+                            // The first backup is extended once more while the second holds its lease.
+                            if (backups == 2) {
+                                delayNextLogRead(shard);
+                            } else if (backups == 3) {
+                                stop.complete(true);
+                            }
+                        }
+                    }
+                };
                 // Leases expire when a write is applied.
                 CompletableFuture<Void> writes = CompletableFuture.runAsync(
                         () -> {
@@ -52,7 +64,7 @@ class SlowDownloadTest {
                                     client,
                                     new Archive(archive),
                                     new BackupJob.Settings(
-                                            false, Duration.ofDays(1), 1, 1 << 30, true, Duration.ofSeconds(10)),
+                                            true, Duration.ZERO, 1, 1 << 30, true, Duration.ofSeconds(10)),
                                     stop,
                                     new Reporter(writer, writer, false))
                             .run();
@@ -60,8 +72,15 @@ class SlowDownloadTest {
                     stop.complete(true);
                     writes.join();
                 }
-                assertThat(output.toString()).contains("Copied").doesNotContain("Restarting");
+                assertThat(output.toString()).contains("Copied").doesNotContain("Restarting", "cannot be restored");
             }
         }
+    }
+
+    private static void delayNextLogRead(Server shard) {
+        assertThat(shard.run("{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['"
+                        + BackupSpecs.READ_LOG.name()
+                        + "'], failInternalCommands: true, blockConnection: true, blockTimeMS: 14000}}"))
+                .doesNotContainKey("errmsg");
     }
 }

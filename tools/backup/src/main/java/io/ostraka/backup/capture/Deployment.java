@@ -17,9 +17,11 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -42,6 +44,9 @@ final class Deployment {
     private final BackupJob.Settings settings;
     private final CompletableFuture<?> stop;
     private final Reporter reporter;
+
+    /** The shards of each lease. A followed backup and its successor download in turn, and neither may expire meanwhile. */
+    private final Map<UUID, List<String>> leases = new ConcurrentHashMap<>();
 
     /** A wrong address or certificate fails at once. Only a deployment that has replied is waited for. */
     private volatile boolean reached;
@@ -78,13 +83,18 @@ final class Deployment {
                 .append("maxBytes", new BsonInt64(settings.maxLagBytes()));
     }
 
-    /** Runs a download, which can outlast a lease, and renews the leases meanwhile. */
-    void whileRenewing(List<String> shards, UUID lease, Runnable download) {
+    /** Includes a lease in {@link #whileRenewing} until it is released. */
+    void hold(List<String> shards, UUID lease) {
+        leases.put(lease, shards);
+    }
+
+    /** Runs a download, which can outlast a lease, and renews all leases of this job meanwhile. */
+    void whileRenewing(Runnable download) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         Duration interval = settings.leaseDuration().dividedBy(RENEWALS_PER_LEASE);
         Thread.ofVirtual().name("backup-lease").start(() -> {
             while (!await(done, interval)) {
-                Parallel.forEach(shards, shard -> renew(shard, lease));
+                leases.forEach((held, holders) -> Parallel.forEach(holders, shard -> renew(shard, held)));
             }
         });
         try {
@@ -104,6 +114,7 @@ final class Deployment {
     }
 
     void release(String shard, UUID lease) {
+        leases.remove(lease);
         try {
             admin.withTimeout(RELEASE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .runCommand(addressed(shard, leaseCommand(lease).append("seconds", new BsonInt64(0))));

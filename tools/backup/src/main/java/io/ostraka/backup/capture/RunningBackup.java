@@ -40,6 +40,7 @@ final class RunningBackup {
                     deployment, manifest.lease(), part.shard(), part.replicaSet(), manifest.redo(part), part.log()));
             backup.checkpoints.put(part.shard(), part.checkpoint());
         }
+        deployment.hold(backup.shards(), backup.lease);
         return backup;
     }
 
@@ -61,6 +62,7 @@ final class RunningBackup {
                 identity = reply.getBinary("identity").asUuid();
             }
         }
+        deployment.hold(shards(), lease);
         return Objects.requireNonNull(identity);
     }
 
@@ -71,7 +73,7 @@ final class RunningBackup {
 
     /** Archives the new part of every log. The shards are listed afterwards, so the list covers what was archived. */
     void poll() {
-        deployment.whileRenewing(shards(), lease, () -> Parallel.forEach(logs, LogArchiver::poll));
+        deployment.whileRenewing(() -> Parallel.forEach(logs, LogArchiver::poll));
         if (!deployment.shards().equals(shards())) {
             throw new DiscontinuityException("A shard was added or removed");
         }
