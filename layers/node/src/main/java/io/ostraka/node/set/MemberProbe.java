@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.raft.RaftGroup;
 import java.util.Arrays;
 import java.util.List;
@@ -170,6 +171,13 @@ record MemberProbe(String host, BsonDocument status) {
     /** Orders members as an election would. */
     int compareLog(MemberProbe other) {
         return Arrays.compare(logEnd(), other.logEnd());
+    }
+
+    /** Returns false for an earlier release, which reports neither its log nor its members. */
+    boolean isAheadOf(LogPosition position) {
+        return status.isArray(LOG_END)
+                && status.isArray(MEMBERS)
+                && Arrays.compare(logEnd(), new long[] {position.term(), position.index()}) > 0;
     }
 
     private long[] logEnd() {

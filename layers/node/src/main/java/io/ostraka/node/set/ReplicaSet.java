@@ -80,6 +80,7 @@ public final class ReplicaSet {
     private final StandaloneMode standalone;
     private final InterimResync interimResync = new InterimResync(this);
     final DuplicateMember duplicate = new DuplicateMember(this);
+    private final VoterPoll voters = new VoterPoll(this);
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
     private volatile Consumer<Operation> recoveryCheck = _ -> {};
@@ -306,6 +307,9 @@ public final class ReplicaSet {
             return MemberState.STARTUP2;
         }
         if (known.get().member(parts.self()).isPresent()) {
+            if (voters.missedRemoval()) {
+                return MemberState.REMOVED;
+            }
             return maintained.get() > 0 || hasEnded() || duplicate.displacesMember()
                     ? MemberState.RECOVERING
                     : MemberState.SECONDARY;
@@ -468,7 +472,7 @@ public final class ReplicaSet {
         calls.lookUp();
         known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> {
             damaged.remember(known, configuredAddress(), state());
-            superseded.poll(known);
+            raft().ifPresent(raft -> voters.start(known, raft));
             raft().ifPresent(interimResync::poll);
             raft().ifPresent(duplicate::poll);
         });

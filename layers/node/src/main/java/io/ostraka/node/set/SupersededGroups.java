@@ -4,7 +4,6 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
@@ -36,7 +35,7 @@ public final class SupersededGroups {
 
     private final ReplicaSet set;
     private final AtomicBoolean stopping = new AtomicBoolean();
-    private final AtomicBoolean polling = new AtomicBoolean();
+
     private volatile boolean superseded;
 
     SupersededGroups(ReplicaSet set) {
@@ -74,25 +73,6 @@ public final class SupersededGroups {
             write.put(ReplicaSet.CONFIG, new BsonDocument("_id", new BsonString(FIELD)).append("groups", groups));
             write.put(ReplicaSet.CONFIG, next.toBson());
             return true;
-        });
-    }
-
-    /** Fetches the voters' lists in the background if this member has no vote, because it then sends no Raft requests. */
-    void poll(KnownSet known) {
-        if (set.self().filter(self -> !self.votes()).isEmpty() || !polling.compareAndSet(false, true)) {
-            return;
-        }
-        Thread.startVirtualThread(() -> {
-            Operation operation = Operation.ofProcess(
-                    FIELD, "admin", Deadline.never(set.parts().clock()));
-            try {
-                known.config().members().stream()
-                        .filter(SetConfig.Member::votes)
-                        .flatMap(member -> MemberProbe.of(set, member.host(), operation).stream())
-                        .forEach(found -> received(found.status().getArray(FIELD, new BsonArray())));
-            } finally {
-                polling.set(false);
-            }
         });
     }
 

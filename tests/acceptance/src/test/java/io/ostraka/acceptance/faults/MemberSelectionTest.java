@@ -236,6 +236,20 @@ class MemberSelectionTest {
     }
 
     @Test
+    void aFrozenMemberThatMissedItsRemovalLearnsOfItAndCanReturn() {
+        Server removed = members.getLast();
+        BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
+        BsonDocument entry = laggingMemberIn(config);
+        config.getArray("members").remove(entry);
+        reconfigure(config);
+        run(removed, "{fsyncUnlock: 1}");
+        Awaiting.await(() -> !removed.run("{hello: 1}").getBoolean("secondary").getValue());
+        config.getArray("members").add(entry);
+        reconfigure(config);
+        Awaiting.await(() -> removed.run("{hello: 1}").getBoolean("secondary").getValue());
+    }
+
+    @Test
     void aWriteStopsWaitingForARemovedMember() throws IOException {
         try (Server writer = new Server("mongodb://" + cluster.router(), "d")) {
             var reply = CompletableFuture.supplyAsync(

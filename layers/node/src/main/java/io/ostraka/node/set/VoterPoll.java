@@ -1,0 +1,72 @@
+package io.ostraka.node.set;
+
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.raft.RaftGroup;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.bson.BsonArray;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the voters for a member that does not stand for election. Others learn from the replies to their vote requests that
+ * they were removed, or that their group was replaced. Thread-safe.
+ */
+@NullMarked
+final class VoterPoll {
+    private final ReplicaSet set;
+    private final AtomicBoolean polling = new AtomicBoolean();
+
+    /** The end of this member's log when a primary did not list it. Any later entry makes that report obsolete. */
+    private volatile @Nullable LogPosition removedAt;
+
+    VoterPoll(ReplicaSet set) {
+        this.set = set;
+    }
+
+    boolean missedRemoval() {
+        LogPosition position = removedAt;
+        return position != null
+                && set.raft()
+                        .filter(raft -> raft.hasEnded() || position.equals(raft.logEnd()))
+                        .isPresent();
+    }
+
+    /** Starts a poll in the background, unless one is running. */
+    void start(KnownSet known, RaftGroup raft) {
+        if (raft.hasEnded()
+                || set.self()
+                        .filter(self -> !self.votes() || !raft.control().canWinElection())
+                        .isEmpty()) {
+            return;
+        }
+        LogPosition end = raft.logEnd();
+        if (polling.compareAndSet(false, true)) {
+            Thread.startVirtualThread(() -> {
+                Operation operation = Operation.ofProcess(
+                        "pollVoters", "admin", Deadline.never(set.parts().clock()));
+                try {
+                    known.config().members().stream()
+                            .filter(SetConfig.Member::votes)
+                            .flatMap(member -> MemberProbe.of(set, member.host(), operation).stream())
+                            .forEach(found -> received(found, end));
+                } finally {
+                    polling.set(false);
+                }
+            });
+        }
+    }
+
+    private void received(MemberProbe voter, LogPosition end) {
+        set.superseded().received(voter.status().getArray(SupersededGroups.FIELD, new BsonArray()));
+        if (voter.state() == MemberState.PRIMARY && voter.isInGroupOf(set) && voter.isAheadOf(end)) {
+            LogPosition position = voter.hasMember(set.parts().self()) ? null : end;
+            if (!Objects.equals(position, removedAt)) {
+                removedAt = position;
+                set.group().tell();
+            }
+        }
+    }
+}
