@@ -28,6 +28,7 @@ import io.ostraka.sharding.config.balancer.CollectionBalancingCommands;
 import io.ostraka.sharding.config.balancer.Defragmenter;
 import io.ostraka.sharding.config.balancer.LoadCollector;
 import io.ostraka.sharding.config.balancer.LoadInputs;
+import io.ostraka.sharding.config.balancer.SplitSettingsPublisher;
 import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
@@ -116,6 +117,7 @@ public final class ConfigServer implements AutoCloseable {
     private final LoadInputs loads;
     private final Balancer balancer;
     private final AutoMerger merger;
+    private final SplitSettingsPublisher splitSettings;
     private final TransitionCounters transitions = new TransitionCounters();
     private final IndexConsistencyChecker indexLooks;
     private final TemporaryCollectionLeases leases;
@@ -168,6 +170,7 @@ public final class ConfigServer implements AutoCloseable {
         zones = new Zones(parts.store(), services.splits());
         moves = new ChunkMigrations(services, zones);
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
+        splitSettings = new SplitSettingsPublisher(services);
         merger = new AutoMerger(services, zones, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
         globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed, this::execute);
@@ -203,6 +206,7 @@ public final class ConfigServer implements AutoCloseable {
         server.services.moves().resume();
         server.balancer.start();
         server.merger.start();
+        server.splitSettings.start();
         server.leases.start();
         server.globalIndexes.start();
         server.indexLooks.start();
@@ -365,6 +369,7 @@ public final class ConfigServer implements AutoCloseable {
         services.moves().close();
         services.driver().close();
         merger.close();
+        splitSettings.close();
         leases.close();
         indexLooks.close();
         threads.shutdownNow();

@@ -6,6 +6,7 @@ import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
+import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -78,6 +79,14 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
+    /** What a check depended on. Resharding restarts versions, and a new size limit applies to idle chunks too. */
+    private record Checked(Generation generation, long version, long chunkBytes, boolean autosplit) {
+        static Checked of(KnownPlacement known, Chunk chunk) {
+            return new Checked(
+                    known.table().orElseThrow().generation(), chunk.version(), known.chunkBytes(), known.autosplit());
+        }
+    }
+
     /** What was written to a chunk since it was looked at. */
     private static final class Written {
         private final AtomicLong bytes = new AtomicLong();
@@ -121,14 +130,14 @@ public final class Splitter implements AutoCloseable {
 
     private final Map<ChunkId, Written> written = new ConcurrentHashMap<>();
     /** Chunks looked at, with the version they had. Only the splitter's thread. */
-    private final Map<ChunkId, Long> looked = new HashMap<>();
+    private final Map<ChunkId, Checked> looked = new HashMap<>();
     /** Chunks to look at once more, and from when on: what was counted may not have been there yet. Only the splitter's thread. */
     private final Map<ChunkId, Long> again = new HashMap<>();
 
     private final Map<ChunkId, Long> late = new HashMap<>();
 
-    /** Tables with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
-    private Set<RoutingTable> settled = Set.of();
+    /** Placements with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
+    private Set<KnownPlacement> settled = Set.of();
 
     private final Bell due = new Bell();
     private final Set<ChunkId> queue = new LinkedHashSet<>();
@@ -276,20 +285,19 @@ public final class Splitter implements AutoCloseable {
         if (shard.isEmpty()) {
             return;
         }
-        Set<RoutingTable> stillSettled = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<KnownPlacement> stillSettled = Collections.newSetFromMap(new IdentityHashMap<>());
         for (CollectionEntry entry : views.catalog().all()) {
             if (entry.ownership().isEmpty()) {
                 continue;
             }
-            Optional<RoutingTable> table = refresher.known(entry.namespace()).flatMap(KnownPlacement::table);
-            if (table.isEmpty()) {
-                table = refresher.refresh(entry.namespace(), operation()).table();
+            KnownPlacement known = refresher
+                    .known(entry.namespace())
+                    .filter(found -> found.table().isPresent())
+                    .orElseGet(() -> refresher.refresh(entry.namespace(), operation()));
+            if (known.table().isPresent()
+                    && (settled.contains(known) || !enqueueUnchecked(entry.namespace(), known, shard.get()))) {
+                stillSettled.add(known);
             }
-            table.ifPresent(known -> {
-                if (settled.contains(known) || !enqueueUnchecked(entry.namespace(), known, shard.get())) {
-                    stillSettled.add(known);
-                }
-            });
         }
         if (!stillSettled.equals(settled) || !isEmpty()) {
             looked.keySet().removeIf(id -> !isOwned(id, shard.get()));
@@ -312,12 +320,12 @@ public final class Splitter implements AutoCloseable {
     }
 
     /** Returns whether the shard has any unchecked chunk in the table. */
-    private boolean enqueueUnchecked(Namespace namespace, RoutingTable table, ShardId shard) {
+    private boolean enqueueUnchecked(Namespace namespace, KnownPlacement known, ShardId shard) {
         boolean found = false;
-        for (Chunk chunk : table.chunks()) {
+        for (Chunk chunk : known.table().orElseThrow().chunks()) {
             if (chunk.owner().equals(shard)) {
                 ChunkId id = ChunkId.of(namespace, chunk);
-                if (!Long.valueOf(chunk.version()).equals(looked.get(id))) {
+                if (!Checked.of(known, chunk).equals(looked.get(id))) {
                     enqueue(id);
                     found = true;
                 }
@@ -358,7 +366,7 @@ public final class Splitter implements AutoCloseable {
                 late.put(id, clock.nanos() + LATE_RECHECK_FACTOR * delay);
             }
         }
-        looked.put(id, chunk.version());
+        looked.put(id, Checked.of(known.get(), chunk));
     }
 
     /** Splits a chunk that is too large. Returns its previous size, or an upper bound below {@code chunkBytes}. */
@@ -413,7 +421,7 @@ public final class Splitter implements AutoCloseable {
         now.table().ifPresent(after -> {
             for (Chunk part : after.chunks()) {
                 if (part.version() > table.highest().asLong()) {
-                    looked.put(ChunkId.of(table.namespace(), part), part.version());
+                    looked.put(ChunkId.of(table.namespace(), part), Checked.of(now, part));
                 }
             }
         });

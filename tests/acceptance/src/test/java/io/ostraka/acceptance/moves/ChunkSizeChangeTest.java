@@ -2,9 +2,12 @@ package io.ostraka.acceptance.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -44,14 +47,49 @@ class ChunkSizeChangeTest {
         for (int megabytes : List.of(64, 1)) {
             assertThat(admin.chunks("lowered.c")).hasSize(1);
             admin.run(new Document("configureCollectionBalancing", "lowered.c").append("chunkSize", megabytes));
-            shared.client()
-                    .getDatabase("lowered")
-                    .getCollection("c")
-                    .insertMany(Stream.generate(() -> new Document("text", "x".repeat(50_000)))
-                            .limit(40)
-                            .toList());
+            insertTwoMegabytes(shared.client(), "lowered", "c");
         }
         Awaiting.await(() -> admin.chunks("lowered.c").size() > 1);
         shared.client().getDatabase("lowered").drop();
+    }
+
+    @Test
+    void anIdleChunkSplitsAfterItsSizeLimitIsLowered(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        // The second collection's split shows that the splitter has checked the first.
+        admin.run("{enableSharding: 'idle'}");
+        for (String name : List.of("a", "b")) {
+            insertTwoMegabytes(shared.client(), "idle", name);
+            admin.run("{shardCollection: 'idle." + name + "', key: {_id: 1}}");
+        }
+        for (String namespace : List.of("idle.b", "idle.a")) {
+            admin.run(new Document("configureCollectionBalancing", namespace).append("chunkSize", 1));
+            Awaiting.await(() -> admin.chunks(namespace).size() > 1);
+        }
+        shared.client().getDatabase("idle").drop();
+    }
+
+    @Test
+    @Tag("long")
+    void theChunkSizeOfTheClusterReachesAnIdleShard() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start();
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+            insertTwoMegabytes(client, "d", "c");
+            client.getDatabase("config")
+                    .runCommand(
+                            Document.parse(
+                                    "{update: 'settings', updates: [{q: {_id: 'chunksize'}, u: {$set: {value: 1}}, upsert: true}]}"));
+            Awaiting.await(() -> admin.chunks("d.c").size() > 1);
+        }
+    }
+
+    private static void insertTwoMegabytes(MongoClient client, String database, String collection) {
+        client.getDatabase(database)
+                .getCollection(collection)
+                .insertMany(Stream.generate(() -> new Document("text", "x".repeat(50_000)))
+                        .limit(40)
+                        .toList());
     }
 }
