@@ -6,7 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
-import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.IOException;
@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,8 +125,12 @@ class GeneratedAdviceTest {
             Document key = candidate.get("key", Document.class);
             admin.runCommand(new Document("balancerStop", 1));
             database.getCollection("parents", BsonDocument.class).insertMany(application.parents());
-            items.insertMany(
-                    application.initial.stream().map(RawDocument::toBson).toList());
+            boolean hashedPrefix = "hashed".equals(key.values().iterator().next());
+            // The balancer ignores differences of a few megabytes.
+            BsonString padding = new BsonString(hashedPrefix ? "x".repeat(4_000) : "");
+            items.insertMany(application.initial.stream()
+                    .map(each -> each.toBson().append("padding", padding))
+                    .toList());
             List.of("tenant", "user", "number", "parent").forEach(field -> items.createIndex(new Document(field, 1)));
             items.createIndex(key);
             admin.runCommand(new Document("shardCollection", "app.items").append("key", key));
@@ -132,6 +138,9 @@ class GeneratedAdviceTest {
                     .append("key", key)
                     .append("numInitialChunks", application.shards)
                     .append("forceRedistribution", true));
+            if (hashedPrefix) {
+                balance(client);
+            }
             int next = 0;
             for (Document zone : candidate.getList("zones", Document.class)) {
                 String shard = "shard" + (next++ % application.shards);
@@ -180,5 +189,22 @@ class GeneratedAdviceTest {
                                         .longValue())
                                 .sum()));
         return counts;
+    }
+
+    /** Resharding divides hash values evenly, so skewed data is even only after the balancer has run. */
+    private static void balance(MongoClient client) {
+        MongoDatabase admin = client.getDatabase("admin");
+        MongoCollection<Document> chunks = client.getDatabase("config").getCollection("chunks");
+        long initial = chunks.countDocuments();
+        admin.runCommand(new Document("configureCollectionBalancing", "app.items").append("chunkSize", 1));
+        admin.runCommand(new Document("balancerStart", 1));
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        while (chunks.countDocuments() < 4 * initial
+                || !admin.runCommand(new Document("balancerCollectionStatus", "app.items"))
+                        .getBoolean("balancerCompliant")) {
+            assertThat(System.nanoTime()).as("the balancer finishes").isLessThan(deadline);
+            Clock.SYSTEM.pause(100_000_000);
+        }
+        admin.runCommand(new Document("balancerStop", 1));
     }
 }
