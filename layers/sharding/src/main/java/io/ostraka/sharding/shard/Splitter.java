@@ -87,6 +87,9 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
+    /** A key of a chunk that this splitter marked as jumbo. */
+    private record JumboMark(Generation generation, BsonDocument key) {}
+
     /** What was written to a chunk since it was looked at. */
     private static final class Written {
         private final AtomicLong bytes = new AtomicLong();
@@ -135,6 +138,9 @@ public final class Splitter implements AutoCloseable {
     private final Map<ChunkId, Long> again = new HashMap<>();
 
     private final Map<ChunkId, Long> late = new HashMap<>();
+
+    /** Only the splitter's thread. A new splitter checks every chunk, which fills it again. */
+    private final Map<ChunkId, JumboMark> jumboMarks = new HashMap<>();
 
     /** Placements with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
     private Set<KnownPlacement> settled = Set.of();
@@ -301,6 +307,7 @@ public final class Splitter implements AutoCloseable {
         }
         if (!stillSettled.equals(settled) || !isEmpty()) {
             looked.keySet().removeIf(id -> !isOwned(id, shard.get()));
+            jumboMarks.keySet().retainAll(looked.keySet());
             written.keySet().stream().filter(id -> !isOwned(id, shard.get())).forEach(this::takeWritten);
         }
         settled = stillSettled;
@@ -359,6 +366,9 @@ public final class Splitter implements AutoCloseable {
         if (known.get().autosplit()) {
             long chunkBytes = known.get().chunkBytes();
             long bytes = split(table.get(), chunk, chunkBytes, writes != null && writes.isRising());
+            if (bytes < chunkBytes) {
+                clearJumbo(table.get(), id);
+            }
             // Writers tell of documents before they are there: the last ones of a burst are seen by the next look.
             if (bytes < chunkBytes && writes != null && bytes + writes.bytes.get() + IN_FLIGHT_BYTES >= chunkBytes) {
                 long delay = TimeUnit.MILLISECONDS.toNanos(limits.lookMillis);
@@ -398,7 +408,7 @@ public final class Splitter implements AutoCloseable {
             // The top of a rising key is cut off right below its last document, so that moving it costs nothing.
             points.add(found.last().get());
         }
-        commit(table, points);
+        commit(table, points, chunkBytes);
         if (found.truncated()) {
             enqueue(new ChunkId(table.namespace(), ByteBuffer.wrap(table.key().encodeBound(points.getLast()))));
         }
@@ -412,7 +422,7 @@ public final class Splitter implements AutoCloseable {
         return Arrays.compareUnsigned(key.encodeBound(one), key.encodeBound(other)) > 0;
     }
 
-    private void commit(RoutingTable table, List<BsonDocument> points) {
+    private void commit(RoutingTable table, List<BsonDocument> points, long chunkBytes) {
 
         BsonDocument command = new CommitSplitRequest(table.namespace(), table.highest(), points).toBson();
         BsonDocument ignored = config.call(command, Deadline.in(clock, CALL_MILLIS));
@@ -421,7 +431,9 @@ public final class Splitter implements AutoCloseable {
         now.table().ifPresent(after -> {
             for (Chunk part : after.chunks()) {
                 if (part.version() > table.highest().asLong()) {
-                    looked.put(ChunkId.of(table.namespace(), part), Checked.of(now, part));
+                    looked.put(
+                            ChunkId.of(table.namespace(), part),
+                            new Checked(table.generation(), part.version(), chunkBytes, true));
                 }
             }
         });
@@ -443,8 +455,21 @@ public final class Splitter implements AutoCloseable {
                 BsonDocument ignored = config.call(
                         new MarkJumboRequest(table.namespace(), inside.get(), true).toBson(),
                         Deadline.in(clock, CALL_MILLIS));
+                jumboMarks.put(ChunkId.of(table.namespace(), chunk), new JumboMark(table.generation(), inside.get()));
             }
         }
+    }
+
+    /** Lets the balancer move a chunk that fits again, because it shrank or the chunk size grew. */
+    private void clearJumbo(RoutingTable table, ChunkId id) {
+        JumboMark mark = jumboMarks.get(id);
+        if (mark != null
+                && mark.generation.equals(table.generation())
+                && id.equals(ChunkId.of(id.namespace, table.chunkOf(table.key().encodeBound(mark.key))))) {
+            BsonDocument ignored = config.call(
+                    new MarkJumboRequest(id.namespace, mark.key, false).toBson(), Deadline.in(clock, CALL_MILLIS));
+        }
+        jumboMarks.remove(id);
     }
 
     private void moveTop(RoutingTable table, BsonDocument min) {

@@ -85,6 +85,18 @@ class ChunkSizeChangeTest {
         }
     }
 
+    @Test
+    void raisingTheSizeLimitClearsTheJumboFlag(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        admin.run("{shardCollection: 'raised.c', key: {missing: 1}}");
+        insertTwoMegabytes(shared.client(), "raised", "c");
+        admin.run("{configureCollectionBalancing: 'raised.c', chunkSize: 1}");
+        Awaiting.await(() -> admin.chunks("raised.c").getFirst().containsKey("jumbo"));
+        admin.run("{configureCollectionBalancing: 'raised.c', chunkSize: 64}");
+        Awaiting.await(() -> !admin.chunks("raised.c").getFirst().containsKey("jumbo"));
+        shared.client().getDatabase("raised").drop();
+    }
+
     private static void insertTwoMegabytes(MongoClient client, String database, String collection) {
         client.getDatabase(database)
                 .getCollection(collection)
