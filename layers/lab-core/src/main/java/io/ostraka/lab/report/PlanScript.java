@@ -30,6 +30,10 @@ final class PlanScript {
                         "// Copying spreads existing data at once, but needs disk space. With false, the balancer moves it.",
                         "const copyExistingData = true;",
                         "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
+        if (plan.sharded().stream()
+                .anyMatch(each -> each.choice().candidate().key().isHashed(0))) {
+            lines.add("// Keep the balancer on: copying divides hash values equally, which leaves skewed data uneven.");
+        }
         if (plan.provisional()) {
             lines.add("// This plan rests on the log or profile of a shard. Set this to true to apply it.");
             lines.add("const keysConfirmed = false;");

@@ -98,7 +98,10 @@ final class ShellCommands {
                 zones.isEmpty() ? "" : "if (!db.getSiblingDB(\"config\").tags.findOne({ns: " + namespace + "})) ";
         redistribute()
                 .ifPresent(command -> lines.addAll(List.of(
-                        "// Optional, for existing data: copy it into one range per shard, as simulated.",
+                        "// Optional, for existing data: copy it into one range per shard"
+                                + (candidate.key().isHashed(0)
+                                        ? ". Skewed data also needs the balancer."
+                                        : ", as simulated."),
                         guard + command)));
         lines.addAll(zones);
         return lines;
