@@ -78,7 +78,7 @@ public record ClusterServices(
             SpillSpace spill) {
         ConfigServers config = new ConfigServers(client, configServers);
         Shards shards = new Shards(client, config);
-        RoutingCache cache = new RoutingCache(config, clock);
+        RoutingCache cache = new RoutingCache(shards, clock);
         Threads threads = new Threads();
         ReadTimes times = new ReadTimes(time, clock, shards, threads);
         return new ClusterServices(

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /** The shards of the cluster by name: who they are is asked of the config servers when an unknown one is named. */
@@ -34,6 +35,7 @@ public final class Shards {
     private final ReentrantLock refreshing = new ReentrantLock();
     private volatile Map<ShardId, ReplicaSetClient> known = Map.of();
     private volatile long chunkBytes;
+    private volatile BsonTimestamp topologyTime = new BsonTimestamp();
 
     public Shards(ClusterClient client, ConfigServers config) {
         this.client = client;
@@ -81,6 +83,18 @@ public final class Shards {
         return chunkBytes;
     }
 
+    /**
+     * Sends the config servers a request whose reply names shards, and reloads their addresses if one was added. A new shard
+     * can have the name of a removed one, which would still accept its requests.
+     */
+    public BsonDocument requestPlacement(BsonDocument request, Operation operation) {
+        BsonDocument reply = config.ask(request, operation);
+        if (reply.get(GetShardsRequest.TOPOLOGY_TIME) instanceof BsonTimestamp time && !time.equals(topologyTime)) {
+            refresh(operation);
+        }
+        return reply;
+    }
+
     private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
         operation.awaitLock(refreshing, LONGEST_WAIT_NANOS);
         try {
@@ -94,6 +108,7 @@ public final class Shards {
                 now.put(id, same ? old : new ReplicaSetClient(client, host));
             }
             known = java.util.Collections.unmodifiableMap(now);
+            topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);
             if (reply.isNumber("chunkBytes")) {
                 chunkBytes = reply.getNumber("chunkBytes").longValue();
             }

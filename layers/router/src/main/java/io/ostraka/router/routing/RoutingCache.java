@@ -21,7 +21,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.timeseries.TimeSeries;
-import io.ostraka.router.remote.ConfigServers;
+import io.ostraka.router.remote.Shards;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,15 +49,15 @@ public final class RoutingCache {
     /** Limits the delay of a shard key error while the config servers are down. */
     private static final long KEY_CHECK_TIMEOUT_MILLIS = 1_000;
 
-    private final ConfigServers config;
+    private final Shards shards;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
     private final RefreshCounters counters;
     private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
     private final PastPlacements<Routing> past = new PastPlacements<>(
             routing -> routing.table().map(RoutingTable::size).orElse(0));
 
-    public RoutingCache(ConfigServers config, Clock clock) {
-        this.config = config;
+    public RoutingCache(Shards shards, Clock clock) {
+        this.shards = shards;
         this.counters = new RefreshCounters(clock);
     }
 
@@ -87,19 +87,19 @@ public final class RoutingCache {
 
     /** Where a database lives, asked afresh. */
     public Optional<DatabasePlacement> database(String database, Operation operation) {
-        BsonDocument reply = config.ask(new GetDatabaseRequest(database, false).toBson(), operation);
+        BsonDocument reply = shards.requestPlacement(new GetDatabaseRequest(database, false).toBson(), operation);
         return placement(reply);
     }
 
     /** Where a database and its tracked collections live, asked afresh; nothing where there is none. */
     public Optional<DatabaseContents> contents(String database, Operation operation) {
-        BsonDocument reply = config.ask(new GetDatabaseRequest(database, true).toBson(), operation);
+        BsonDocument reply = shards.requestPlacement(new GetDatabaseRequest(database, true).toBson(), operation);
         return placement(reply).map(found -> DatabaseContents.of(found, reply));
     }
 
     /** Where a database lives; it is made if there is none. */
     public DatabasePlacement createDatabase(String database, Operation operation) {
-        BsonDocument reply = config.ask( // asked twice, it is made once
+        BsonDocument reply = shards.requestPlacement( // asked twice, it is made once
                 new CreateDatabaseRequest(database, Optional.empty()).toBson(), operation);
         forgetDatabase(database);
         return placement(reply).orElseThrow();
@@ -135,7 +135,7 @@ public final class RoutingCache {
             }
             Optional<RoutingTable> table = old.flatMap(Routing::table);
             BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
-            BsonDocument reply = counters.measure(table.isPresent(), () -> config.ask(request, operation));
+            BsonDocument reply = counters.measure(table.isPresent(), () -> shards.requestPlacement(request, operation));
             entry.loadedAt =
                     reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
             Routing fresh = parse(namespace, table, reply);
@@ -160,7 +160,7 @@ public final class RoutingCache {
                 () -> parse(
                         namespace,
                         Optional.empty(),
-                        config.ask(
+                        shards.requestPlacement(
                                 new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(),
                                 operation)));
     }

@@ -103,6 +103,8 @@ public final class TransactionCommitter {
     public RawDocument recover(TransactionId id, ShardId coordinator, Operation operation) {
         long start = clock.nanos();
         counters.initiated(CommitType.RECOVER_WITH_TOKEN, 0);
+        // The cached address can be that of a removed shard with the same name, which would report an abort.
+        shards.markUnreachable(coordinator);
         RawDocument reply = send(coordinator, new CoordinateCommitRequest(id, List.of()).toBuilder(), operation);
         counters.committed(CommitType.RECOVER_WITH_TOKEN, clock.nanos() - start);
         return reply;

@@ -84,7 +84,7 @@ public final class OpenStreams {
 
     /** The shards there are, without those that were added after a place: the stream comes to them. */
     private Set<ShardId> shards(ResumeToken start, Operation operation) {
-        BsonDocument reply = services.config().ask(new GetShardsRequest().toBson(), operation);
+        BsonDocument reply = services.shards().requestPlacement(new GetShardsRequest().toBson(), operation);
         Set<ShardId> shards = new HashSet<>();
         for (BsonValue row : reply.getArray("shards")) {
             boolean later = row.asDocument().get("topologyTime") instanceof BsonTimestamp added
@@ -137,7 +137,11 @@ public final class OpenStreams {
         }
 
         ShardFeed added(ShardId shard, ResumeToken after) {
-            return feed(shard, after, Optional.empty());
+            return new ShardFeed(shard, services, after, Optional.empty(), (position, operation) -> {
+                // The cached address can be that of a removed shard with the same name.
+                var _ = services.shards().all(operation);
+                return again(shard, position, operation);
+            });
         }
 
         private ShardFeed feed(ShardId shard, ResumeToken after, Optional<ShardCursor> cursor) {

@@ -51,6 +51,11 @@ public record ShardRow(ShardId id, String set, List<String> hosts, boolean drain
                 .map(id -> id.asObjectId().getValue());
     }
 
+    /** The cluster time at which the shard was added. */
+    public BsonTimestamp topologyTime() {
+        return document.getTimestamp("topologyTime", new BsonTimestamp());
+    }
+
     /** The version of the replica set configuration from which the hosts were taken, or -1. */
     public long configVersion() {
         return document.getNumber("replSetConfigVersion", new BsonInt64(-1)).longValue();

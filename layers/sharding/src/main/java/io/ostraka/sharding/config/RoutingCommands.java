@@ -26,6 +26,7 @@ import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.sharding.protocol.Replies.IsChangingReply;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -36,6 +37,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * What routers and shards ask to learn about placement.
@@ -66,14 +68,14 @@ final class RoutingCommands {
     List<Command<?>> all() {
         return List.of(
                 CommandSpec.internal(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse)
-                        .handle(this::routing),
+                        .handle((request, _) -> withTopologyTime(routing(request))),
                 CommandSpec.internal(GetDatabaseRequest.NAME, CommandRequirements.Kind.READ, GetDatabaseRequest::parse)
-                        .handle(this::database),
+                        .handle((request, _) -> withTopologyTime(database(request))),
                 CommandSpec.internal(
                                 CreateDatabaseRequest.NAME,
                                 CommandRequirements.Kind.WRITE,
                                 CreateDatabaseRequest::parse)
-                        .handle(this::create),
+                        .handle((request, operation) -> withTopologyTime(create(request, operation))),
                 CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
                         .handle(this::shards),
                 CommandSpec.internal(RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse)
@@ -91,7 +93,7 @@ final class RoutingCommands {
                         }));
     }
 
-    private BsonDocument routing(GetRoutingRequest request, Operation operation) {
+    private BsonDocument routing(GetRoutingRequest request) {
         services.store().checkPresent();
         ClusterCatalog catalog = request.at().map(services.catalog()::at).orElseGet(services::catalog);
         BsonDocument reply = new BsonDocument();
@@ -135,7 +137,7 @@ final class RoutingCommands {
                 .append("autosplit", BsonBoolean.valueOf(autosplit));
     }
 
-    private BsonDocument database(GetDatabaseRequest request, Operation operation) {
+    private BsonDocument database(GetDatabaseRequest request) {
         services.store().checkPresent();
         Optional<DatabaseRow> found = services.catalog().database(request.database());
         BsonDocument reply = new BsonDocument();
@@ -179,10 +181,26 @@ final class RoutingCommands {
     }
 
     private BsonDocument shards(GetShardsRequest request, Operation operation) {
+        services.store().checkPresent();
+        List<ShardRow> shards = services.catalog().shards();
         BsonArray rows = new BsonArray();
-        services.catalog().shards().stream().map(ShardRow::document).forEach(rows::add);
+        shards.stream().map(ShardRow::document).forEach(rows::add);
         return new BsonDocument("shards", rows)
+                .append(GetShardsRequest.TOPOLOGY_TIME, topologyTime(shards))
                 .append("chunkBytes", new BsonInt64(services.settings().chunkBytes()));
+    }
+
+    /** Reads the shards after the placement, so that the time covers every shard that the reply names. */
+    private BsonDocument withTopologyTime(BsonDocument reply) {
+        return reply.append(
+                GetShardsRequest.TOPOLOGY_TIME, topologyTime(services.catalog().shards()));
+    }
+
+    private static BsonTimestamp topologyTime(List<ShardRow> shards) {
+        return shards.stream()
+                .map(ShardRow::topologyTime)
+                .max(Comparator.naturalOrder())
+                .orElseGet(BsonTimestamp::new);
     }
 
     private BsonDocument ping(RouterPingRequest request, Operation operation) {

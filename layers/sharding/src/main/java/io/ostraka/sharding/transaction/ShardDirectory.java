@@ -1,26 +1,31 @@
 package io.ostraka.sharding.transaction;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.transaction.CommitRequests.OutcomeRequest;
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Lets a shard run commands on other shards. Their addresses come from the config servers. Thread-safe. */
 @NullMarked
@@ -36,7 +41,7 @@ final class ShardDirectory {
     }
 
     /** Runs an idempotent command on a shard's primary. */
-    RawDocument run(ShardId shard, RawDocument command, Operation operation) {
+    private RawDocument run(ShardId shard, RawDocument command, Operation operation) {
         if (!clients.containsKey(shard)) {
             refresh(operation);
         }
@@ -44,6 +49,10 @@ final class ShardDirectory {
         if (target == null) {
             throw ErrorCode.SHARD_NOT_FOUND.because("Shard %s not found", shard);
         }
+        return run(target, command, operation);
+    }
+
+    private RawDocument run(ReplicaSetClient target, RawDocument command, Operation operation) {
         try {
             return target.run("admin", command, Map.of(), RetryPolicy.IDEMPOTENT, operation);
         } catch (CommandException error) {
@@ -53,11 +62,33 @@ final class ShardDirectory {
         }
     }
 
+    /**
+     * Returns a coordinator's commit time, or empty for an abort. An abort counts only from the address that the config servers
+     * list now: a removed shard of the same name would report one for every transaction.
+     */
+    Optional<BsonTimestamp> outcome(ShardId coordinator, TransactionId id, Operation operation) {
+        RawDocument request = new OutcomeRequest(id).toRaw();
+        if (coordinator.equals(ShardId.CONFIG)) {
+            return OutcomeRequest.parseReply(RawDocument.of(config.ask(request.toBson(), operation)));
+        }
+        return outcomeFrom(clients.get(coordinator), request, operation).or(() -> {
+            // A deposed config server primary could list former shards.
+            var _ = config.ask(new ConfirmRequest().toBson(), operation);
+            // A coordinator is removed only after it has delivered all its commits.
+            return outcomeFrom(refresh(operation).get(coordinator), request, operation);
+        });
+    }
+
+    private Optional<BsonTimestamp> outcomeFrom(
+            @Nullable ReplicaSetClient target, RawDocument request, Operation operation) {
+        return target == null ? Optional.empty() : OutcomeRequest.parseReply(run(target, request, operation));
+    }
+
     /** Omits removed shards. They hold no prepared transaction, because one would have blocked their draining. */
     List<ShardId> existing(List<ShardId> shards, Operation operation) {
         return clients.keySet().containsAll(shards)
                 ? shards
-                : shards.stream().filter(refresh(operation)::contains).toList();
+                : shards.stream().filter(refresh(operation)::containsKey).toList();
     }
 
     /** Reloads the addresses if a command has failed. */
@@ -67,20 +98,20 @@ final class ShardDirectory {
         }
     }
 
-    private Set<ShardId> refresh(Operation operation) {
-        Set<ShardId> listed = new HashSet<>();
+    private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
+        Map<ShardId, ReplicaSetClient> listed = new HashMap<>();
         for (BsonValue entry :
                 config.ask(new GetShardsRequest().toBson(), operation).getArray("shards")) {
             ShardId shard = new ShardId(entry.asDocument().getString("_id").getValue());
             String hosts = entry.asDocument().getString("host").getValue();
-            listed.add(shard);
-            clients.compute(
+            ReplicaSetClient current = clients.compute(
                     shard,
                     (_, known) -> known != null && known.connectionString().equals(hosts)
                             ? known
                             : new ReplicaSetClient(client, hosts));
+            listed.put(shard, current);
         }
-        clients.keySet().retainAll(listed);
+        clients.keySet().retainAll(listed.keySet());
         return listed;
     }
 

@@ -82,10 +82,7 @@ public final class TransactionService implements AutoCloseable {
                                 id,
                                 operation -> parts.participant()
                                         .applyDecision(
-                                                new DecisionRequest(
-                                                        id,
-                                                        OutcomeRequest.parseReply(shards.run(
-                                                                shard, new OutcomeRequest(id).toRaw(), operation))),
+                                                new DecisionRequest(id, shards.outcome(shard, id, operation)),
                                                 operation)));
             }
         }

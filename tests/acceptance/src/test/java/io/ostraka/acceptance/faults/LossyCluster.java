@@ -21,25 +21,44 @@ import java.util.Optional;
  * and started again: a new leadership begins and finds what the one before has stored.
  */
 final class LossyCluster implements AutoCloseable {
-    private static final List<String> SETS = List.of("config", "shard0", "shard1");
 
     private final Path folder;
     private final LossyNetwork network;
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
-    private RouterProcess router;
+    private final List<RouterProcess> routers = new ArrayList<>();
 
     LossyCluster(Path folder, LossyNetwork network) throws IOException {
         this.folder = folder;
         this.network = network;
-        for (int i = 0; i < SETS.size(); i++) {
-            Files.createDirectories(folder.resolve(SETS.get(i)));
-            members.add(start(i, ChildProcess.freePorts(1)));
-            ports.add(members.get(i).port());
+        for (int i = 0; i < 3; i++) {
+            addMember();
         }
-        router = RouterProcess.start(
-                InProcess.settings(0, Optional.of(network)), members.getFirst().connectionString());
+        var _ = startRouter();
+    }
+
+    /** Starts another router and returns its URI. */
+    String startRouter() {
+        routers.add(RouterProcess.start(
+                InProcess.settings(0, Optional.of(network)), members.getFirst().connectionString()));
+        return "mongodb://" + routers.getLast().address();
+    }
+
+    /** Starts another shard and returns its connection string. */
+    String startShard() throws IOException {
+        addMember();
+        return members.getLast().connectionString();
+    }
+
+    private void addMember() throws IOException {
+        Files.createDirectories(folder.resolve(name(members.size())));
+        members.add(start(members.size(), ChildProcess.freePorts(1)));
+        ports.add(members.getLast().port());
+    }
+
+    private static String name(int member) {
+        return member == 0 ? "config" : "shard" + (member - 1);
     }
 
     private MemberProcess start(int member, int port) {
@@ -47,8 +66,8 @@ final class LossyCluster implements AutoCloseable {
                 InProcess.settings(port, Optional.of(network)),
                 new MemberProcess.Settings(
                         member == 0 ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
-                        folder.resolve(SETS.get(member)),
-                        SETS.get(member),
+                        folder.resolve(name(member)),
+                        name(member),
                         false,
                         resources,
                         OplogTruncator.Limits.DEFAULT,
@@ -74,7 +93,7 @@ final class LossyCluster implements AutoCloseable {
 
     /** The router's, for drivers. */
     String uri() {
-        return "mongodb://" + router.address();
+        return "mongodb://" + routers.getFirst().address();
     }
 
     /** A shard's, for a driver that looks at it alone. */
@@ -86,12 +105,12 @@ final class LossyCluster implements AutoCloseable {
     String restart(int member) {
         members.get(member).close();
         members.set(member, start(member, ports.get(member)));
-        return SETS.get(member);
+        return name(member);
     }
 
     @Override
     public void close() {
-        router.close();
+        routers.forEach(RouterProcess::close);
         members.forEach(MemberProcess::close);
         resources.close();
     }

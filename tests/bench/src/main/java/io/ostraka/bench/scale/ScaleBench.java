@@ -13,6 +13,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.router.remote.ConfigServers;
+import io.ostraka.router.remote.Shards;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.server.log.ServerLog;
@@ -74,8 +75,9 @@ public final class ScaleBench {
                 StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 MemberProcess config = config(folder, resources)) {
             fill(config);
-            RoutingCache cache =
-                    new RoutingCache(new ConfigServers(config.client(), config.connectionString()), Clock.SYSTEM);
+            RoutingCache cache = new RoutingCache(
+                    new Shards(config.client(), new ConfigServers(config.client(), config.connectionString())),
+                    Clock.SYSTEM);
             print("first full load of a router, config server new", 1e9, 1, () -> cache.get(ORDERS, operation()));
             print("full load of a router", 1e9, ROUNDS, () -> {
                 cache.flush();

@@ -78,6 +78,9 @@ public final class RoutingRequests {
     public record GetShardsRequest() {
         public static final String NAME = "_configsvrGetShards";
 
+        /** The field of every routing reply that holds the time at which the newest shard was added. */
+        public static final String TOPOLOGY_TIME = "topologyTime";
+
         public static GetShardsRequest parse(Fields fields) {
             return new GetShardsRequest();
         }
