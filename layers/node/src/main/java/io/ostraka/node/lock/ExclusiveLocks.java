@@ -145,6 +145,14 @@ final class ExclusiveLocks {
         }
     }
 
+    boolean isHeldByTransaction(Resource resource) {
+        Map<Resource, Cell> stripe = stripe(resource);
+        synchronized (stripe) {
+            Cell cell = stripe.get(resource);
+            return cell != null && cell.holder.isOfTransaction();
+        }
+    }
+
     /** Whether some lock held now satisfies a condition. */
     boolean anyHeld(BiPredicate<Resource, LockSet> condition) {
         for (Map<Resource, Cell> stripe : stripes) {

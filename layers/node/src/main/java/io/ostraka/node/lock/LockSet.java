@@ -32,6 +32,7 @@ public final class LockSet implements AutoCloseable {
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
+    private volatile boolean ofTransaction;
 
     /** How long a transaction waits for a collection. */
     private static final long LATE_NANOS = 5_000_000;
@@ -263,6 +264,15 @@ public final class LockSet implements AutoCloseable {
     private void key(Resource.Key resource, Operation operation) {
         tables.exclusive().acquire(resource, this, tables.ended(), operation);
         held.add(resource);
+    }
+
+    /** Marks these as the locks of an open transaction. */
+    public void markTransaction() {
+        ofTransaction = true;
+    }
+
+    boolean isOfTransaction() {
+        return ofTransaction || prepared;
     }
 
     /** Marks these as the locks of a prepared transaction. */

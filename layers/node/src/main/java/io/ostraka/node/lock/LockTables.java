@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.replication.Leadership;
@@ -80,6 +81,10 @@ public final class LockTables {
     /** An empty set. */
     public LockSet begin() {
         return new LockSet(this);
+    }
+
+    public boolean isHeldByTransaction(int collection, RecordId id) {
+        return exclusive.isHeldByTransaction(new Resource.Document(collection, id));
     }
 
     ExclusiveLocks exclusive() {

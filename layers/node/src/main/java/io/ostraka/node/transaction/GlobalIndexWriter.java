@@ -121,7 +121,10 @@ public final class GlobalIndexWriter {
                 RecordId id = RecordStore.recordId(records.key());
                 RawDocument document = RawDocument.of(records.value());
                 if (View.owns(collection, document)) {
-                    if (!tryLock(collection, id, document)) {
+                    if (count == 0) {
+                        // A conflict restarts the transaction with this document locked.
+                        var _ = writer.edited(collection, id, document, LOCK, false);
+                    } else if (!tryLock(collection, id, document)) {
                         break;
                     }
                     List<DocumentKeys> keys = locals.stream()

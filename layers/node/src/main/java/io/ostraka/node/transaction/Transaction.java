@@ -75,6 +75,9 @@ public final class Transaction {
         }
     }
 
+    /** A document that another writer held, or had changed since the snapshot. */
+    record Conflict(int collection, RecordId id, Optional<byte[]> shardKey) {}
+
     private record DocumentId(int collection, RecordId id) {}
 
     private final TransactionId id;
@@ -101,9 +104,10 @@ public final class Transaction {
     private volatile boolean coordinating;
     private volatile int relocatedBytes;
     private boolean failed;
+    private Optional<Conflict> conflict = Optional.empty();
     private Optional<RawDocument> relocated = Optional.empty();
 
-    Transaction(WriteParts parts, Term term, Snapshot snapshot, Operation operation) {
+    Transaction(WriteParts parts, Term term, Snapshot snapshot, LockSet locks, Operation operation) {
         this.term = term;
         id = TransactionId.of(operation);
         status = new Status(id.number());
@@ -119,7 +123,8 @@ public final class Transaction {
         }
         proposer = parts.proposer();
         activeNanos = startedNanos;
-        locks = term.locks().begin();
+        this.locks = locks;
+        locks.markTransaction();
         if (!isInternal()) {
             changes.under(
                     Optional.of(new OplogRow.Statement(id.lsid(), id.number(), OplogRow.Statement.OF_TRANSACTION)));
@@ -261,6 +266,14 @@ public final class Transaction {
 
     boolean hasFailed() {
         return failed;
+    }
+
+    void recordConflict(Conflict found) {
+        conflict = Optional.of(found);
+    }
+
+    Optional<Conflict> conflict() {
+        return conflict;
     }
 
     /** Hands a document to the router, which inserts it on another shard. */

@@ -378,8 +378,11 @@ public final class TransactionWriter {
     EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
-            lock(collection, id, keyBefore);
-            checkUnchanged(collection, id);
+            if (!transaction.locks().tryDocument(collection.ident(), id, keyBefore)
+                    || hasChangedSinceSnapshot(collection, id)) {
+                transaction.recordConflict(new Transaction.Conflict(collection.ident(), id, keyBefore));
+                throw conflict(collection);
+            }
             transaction.markTouched(collection.ident(), id);
         }
         checkOwned(collection, keyBefore);
@@ -408,12 +411,10 @@ public final class TransactionWriter {
         return outcome;
     }
 
-    /** Checks, under the document's lock, that it has not changed since the snapshot. */
-    private void checkUnchanged(CollectionEntry collection, RecordId id) {
+    /** The caller holds the document's lock. */
+    private boolean hasChangedSinceSnapshot(CollectionEntry collection, RecordId id) {
         try (View now = parts.views().open()) {
-            if (now.hasChangedSince(transaction.snapshotTime(), collection, id)) {
-                throw conflict(collection);
-            }
+            return now.hasChangedSince(transaction.snapshotTime(), collection, id);
         }
     }
 

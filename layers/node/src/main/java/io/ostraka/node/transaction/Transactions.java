@@ -132,34 +132,73 @@ public final class Transactions {
                 throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
                         "Cannot call any operation other than abort, prepare or commit on a prepared transaction");
             }
-            Transaction transaction = first ? start(parts, term, id, statement) : resume(sessions, id);
-            running.put(operation.id(), new Running(operation, transaction));
-            transaction.changes().atStep(ParticipantOptions.step(operation));
-            int changesBefore = transaction.changes().soFar().size();
-            boolean continues = false;
-            try {
-                RawDocument reply = statement.body().get();
-                operation.checkAlive();
-                continues = !transaction.hasFailed() && reply.find("writeErrors") == null;
-                return transaction.reply(reply, statement.canPrepare());
-            } catch (CommandException error) {
-                continues = !first
-                        && RetryLabels.needsRetargeting(error.code())
-                        && !transaction.hasFailed()
-                        && transaction.changes().soFar().size() == changesBefore;
-                throw error;
-            } finally {
-                running.remove(operation.id());
-                transaction.changes().effects().moveTo(operation);
-                transaction.markActive(parts.clock().nanos());
-                if (!continues) {
-                    end(transaction, false);
-                }
+            return first ? runFirst(parts, term, id, statement) : execute(parts, resume(sessions, id), statement);
+        }
+    }
+
+    /**
+     * Ordinary writes queue for a document's lock, so an internal transaction that only retried would never get a hot
+     * document. After a conflict it queues too, and restarts with that lock. It does not queue for a lock that a transaction
+     * holds, which may be waiting on another shard. If two still deadlock, their idle participants expire.
+     */
+    private RawDocument runFirst(WriteParts parts, Term term, TransactionId id, Statement statement) {
+        Transaction transaction = start(parts, term, id, statement, term.locks().begin());
+        try {
+            return execute(parts, transaction, statement);
+        } catch (CommandException error) {
+            Transaction.Conflict conflict = transaction
+                    .conflict()
+                    .filter(_ -> transaction.isInternal() && error.code() == ErrorCode.WRITE_CONFLICT)
+                    .filter(found -> !term.locks().isHeldByTransaction(found.collection(), found.id()))
+                    .orElseThrow(() -> error);
+            return execute(parts, restartWithLock(parts, transaction, statement, conflict), statement);
+        }
+    }
+
+    private Transaction restartWithLock(
+            WriteParts parts, Transaction aborted, Statement statement, Transaction.Conflict conflict) {
+        LockSet locks = aborted.term().locks().begin();
+        boolean started = false;
+        try {
+            locks.document(conflict.collection(), conflict.id(), conflict.shardKey(), statement.operation());
+            Transaction transaction = start(parts, aborted.term(), aborted.id(), statement, locks);
+            started = true;
+            return transaction;
+        } finally {
+            if (!started) {
+                locks.close();
             }
         }
     }
 
-    private Transaction start(WriteParts parts, Term term, TransactionId id, Statement statement) {
+    private RawDocument execute(WriteParts parts, Transaction transaction, Statement statement) {
+        Operation operation = statement.operation();
+        running.put(operation.id(), new Running(operation, transaction));
+        transaction.changes().atStep(ParticipantOptions.step(operation));
+        int changesBefore = transaction.changes().soFar().size();
+        boolean continues = false;
+        try {
+            RawDocument reply = statement.body().get();
+            operation.checkAlive();
+            continues = !transaction.hasFailed() && reply.find("writeErrors") == null;
+            return transaction.reply(reply, statement.canPrepare());
+        } catch (CommandException error) {
+            continues = operation.options().transaction() != Operation.InTransaction.STARTS
+                    && RetryLabels.needsRetargeting(error.code())
+                    && !transaction.hasFailed()
+                    && transaction.changes().soFar().size() == changesBefore;
+            throw error;
+        } finally {
+            running.remove(operation.id());
+            transaction.changes().effects().moveTo(operation);
+            transaction.markActive(parts.clock().nanos());
+            if (!continues) {
+                end(transaction, false);
+            }
+        }
+    }
+
+    private Transaction start(WriteParts parts, Term term, TransactionId id, Statement statement, LockSet locks) {
         long highest = Math.max(
                 latest(id.lsid()).map(status -> status.number).orElse(-1L),
                 new SessionWriter(parts)
@@ -182,7 +221,7 @@ public final class Transactions {
                     "Cannot start a transaction: the limit of %d open transactions is reached", MAX_OPEN);
         }
         Transaction transaction =
-                new Transaction(parts, term, statement.snapshot().get(), statement.operation());
+                new Transaction(parts, term, statement.snapshot().get(), locks, statement.operation());
         if (!register(transaction)) {
             transaction.moveTo(State.ABORTED);
             throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(

@@ -290,6 +290,60 @@ class SlowOperationsTest {
         });
     }
 
+    @Test
+    @Tag("long")
+    void globalIndexIsBuiltAndMaintainedOnAHotDocument() throws Exception {
+        simulate(() -> {
+            int updates = whileDocumentIsHot(() -> {
+                run("d", "{createIndexes: 'c', indexes: [{key: {u: 1}, name: 'u', global: true}]}");
+                run("d", "{update: 'c', updates: [{q: {}, u: {$inc: {u: 1}}, multi: true}]}");
+                run("d", "{update: 'c', updates: [{q: {k: 1}, u: {$inc: {u: 1}}}]}");
+            });
+            assertThat(count("c", "{u: 1}")).isEqualTo(2);
+            assertThat(count("c", "{u: 2, n: " + updates + "}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void shardKeyUpdateMovesAHotDocument() throws Exception {
+        simulate(() -> {
+            int updates = whileDocumentIsHot(
+                    () -> run("d", "{update: 'c', updates: [{q: {k: 1}, u: {$set: {k: 101}}}], " + SESSION + "}"));
+            assertThat(count("c", "{k: 101, n: " + updates + "}")).isEqualTo(1);
+        });
+    }
+
+    /** Keeps the second of three documents locked by slow updates, which increment {@code n}. Returns how many matched. */
+    private int whileDocumentIsHot(Runnable action) {
+        insert("c", 3, "");
+        patience = Duration.ofMinutes(2);
+        world.slowLargeWrites(0, Duration.ofMillis(500));
+        AtomicBoolean done = new AtomicBoolean();
+        AtomicInteger sent = new AtomicInteger();
+        AtomicInteger matched = new AtomicInteger();
+        Runnable writer = () -> {
+            while (!done.get()) {
+                String text =
+                        Character.toString('a' + sent.incrementAndGet() % 26).repeat(LARGE.length());
+                BsonDocument reply = run(
+                        "d",
+                        "{update: 'c', updates: [{q: {k: 1}, u: {$inc: {n: 1}, $set: {text: '" + text
+                                + "'}}, multi: true}]}");
+                matched.addAndGet(reply.getNumber("n").intValue());
+                scheduler.pause(Duration.ofMillis(10).toNanos());
+            }
+        };
+        World.together(List.of(writer, writer, () -> {
+            try {
+                scheduler.pause(Duration.ofSeconds(1).toNanos());
+                action.run();
+            } finally {
+                done.set(true);
+            }
+        }));
+        return matched.get();
+    }
+
     private void increment(String collection) {
         run("d", "{update: '" + collection + "', updates: [{q: {k: {$lt: 100}}, u: {$inc: {n: 1}}, multi: true}]}");
     }
