@@ -102,7 +102,7 @@ public final class Transaction {
     private int overlaid;
     private volatile long activeNanos;
     private volatile boolean coordinating;
-    private volatile int relocatedBytes;
+    private volatile int largestReplyBytes;
     private boolean failed;
     private Optional<Conflict> conflict = Optional.empty();
     private Optional<RawDocument> relocated = Optional.empty();
@@ -182,9 +182,9 @@ public final class Transaction {
         coordinating = true;
     }
 
-    /** The size of the last document that was handed to the router. */
-    int relocatedBytes() {
-        return relocatedBytes;
+    /** Includes relocated documents and global index entries. */
+    int largestReplyBytes() {
+        return largestReplyBytes;
     }
 
     long snapshotTime() {
@@ -279,7 +279,6 @@ public final class Transaction {
     /** Hands a document to the router, which inserts it on another shard. */
     void relocate(RawDocument document) {
         relocated = Optional.of(document);
-        relocatedBytes = document.size();
     }
 
     /** Whether the current command must stop, because the router has to finish the last statement on other shards. */
@@ -296,7 +295,11 @@ public final class Transaction {
         ParticipantReply participant =
                 new ParticipantReply(snapshotTime, !changes.isEmpty(), canPrepare, relocated, entryChanges.drain());
         relocated = Optional.empty();
-        return routing.isPresent() ? participant.addTo(reply) : reply;
+        RawDocument complete = routing.isPresent() ? participant.addTo(reply) : reply;
+        if (complete.size() > largestReplyBytes) {
+            largestReplyBytes = complete.size();
+        }
+        return complete;
     }
 
     /** Makes the changes since the previous call visible to the transaction's reads. */

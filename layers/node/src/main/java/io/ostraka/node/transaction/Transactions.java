@@ -43,8 +43,8 @@ public final class Transactions {
     /** An internal transaction blocks the retries of its write, so it must not outlive a failed router for long. */
     private static final long INTERNAL_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Time for a relocated document to reach the router and then its new shard: 4 s per MB. */
-    private static final long RELOCATION_NANOS_PER_BYTE = 4_000;
+    /** Time for a reply to reach the router, and for its contents to reach other shards: 4 s per MB. */
+    private static final long TRANSFER_NANOS_PER_BYTE = 4_000;
 
     private record Running(Operation operation, Transaction transaction) {}
 
@@ -344,7 +344,7 @@ public final class Transactions {
             }
             if (transaction.isInternal()) {
                 if (nowNanos - transaction.activeNanos()
-                        > INTERNAL_IDLE_NANOS + RELOCATION_NANOS_PER_BYTE * transaction.relocatedBytes()) {
+                        > INTERNAL_IDLE_NANOS + TRANSFER_NANOS_PER_BYTE * transaction.largestReplyBytes()) {
                     var _ = abortIfIdle(transaction);
                 }
             } else if (nowNanos - transaction.startedNanos() > lifetimeNanos) {

@@ -305,6 +305,19 @@ class SlowOperationsTest {
     }
 
     @Test
+    @Tag("long")
+    void findAndModifyOfAGlobalIndexReturnsALargeDocument() throws Exception {
+        simulate(() -> {
+            insert("c", 1, "x".repeat(4_000_000));
+            run("d", "{createIndexes: 'c', indexes: [{key: {u: 1}, name: 'u', global: true}]}");
+            network.slowLargeReplies(Duration.ofSeconds(8));
+            run("d", "{findAndModify: 'c', query: {k: 0}, update: {$inc: {u: 1}}}");
+            assertThat(count("c", "{u: 1}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
     void shardKeyUpdateMovesAHotDocument() throws Exception {
         simulate(() -> {
             int updates = whileDocumentIsHot(
