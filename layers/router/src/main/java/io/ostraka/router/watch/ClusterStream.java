@@ -36,7 +36,7 @@ public final class ClusterStream implements OpenCursor {
     /** Opens a feed of a shard after a place. */
     @FunctionalInterface
     interface Opener {
-        ShardFeed open(ShardId shard, ResumeToken after);
+        ShardFeed open(ShardId shard, long topologyTime, ResumeToken after);
     }
 
     private final List<ShardFeed> feeds;
@@ -209,18 +209,24 @@ public final class ClusterStream implements OpenCursor {
                 feeds.stream().filter(feed -> feed.shard().equals(shard)).findFirst();
         if (!event.find("operationType").string().equals("delete")) {
             if (open.isEmpty()) {
-                feeds.add(opener.open(shard, ResumeToken.highWater(taken.time() - 1)));
+                long topologyTime = OpenStreams.topologyTime(
+                        event.find("fullDocument").document().toBson());
+                feeds.add(opener.open(shard, topologyTime, ResumeToken.highWater(taken.time() - 1)));
             }
             return;
         }
-        ShardFeed removed = open.orElseThrow(() -> CHANGE_STREAM_HISTORY_LOST
+        ShardFeed removed = open.orElseThrow(() -> historyLost(shard));
+        feeds.remove(removed);
+        removed.close();
+    }
+
+    static CommandException historyLost(ShardId shard) {
+        return CHANGE_STREAM_HISTORY_LOST
                 .because(
                         "Cannot resume the change stream: shard '%s' was removed after the resume point, and its "
                                 + "history is lost. Start from a later time.",
                         shard.name())
-                .labelled("NonResumableChangeStreamError"));
-        feeds.remove(removed);
-        removed.close();
+                .labelled("NonResumableChangeStreamError");
     }
 
     /** Waits for any shard to answer, and lets those that keep others waiting come to their time. */

@@ -74,7 +74,7 @@ public final class OpenStreams {
         try {
             // This first: a shard that is added after the list was read is in the stream of its changes.
             feeds.addAll(opening.open(Set.of(Shards.CATALOG), start, now));
-            feeds.addAll(opening.open(shards(start, operation), start, now));
+            feeds.addAll(opening.open(shards(start.time(), operation), start, now));
             return new ClusterStream(feeds, opening::added, finish, start);
         } catch (RuntimeException failed) {
             feeds.forEach(ShardFeed::close);
@@ -82,18 +82,21 @@ public final class OpenStreams {
         }
     }
 
-    /** The shards there are, without those that were added after a place: the stream comes to them. */
-    private Set<ShardId> shards(ResumeToken start, Operation operation) {
+    /** The shards there are, without those that were added after a time: the stream comes to them. */
+    private Set<ShardId> shards(long time, Operation operation) {
         BsonDocument reply = services.shards().requestPlacement(new GetShardsRequest().toBson(), operation);
         Set<ShardId> shards = new HashSet<>();
         for (BsonValue row : reply.getArray("shards")) {
-            boolean later = row.asDocument().get("topologyTime") instanceof BsonTimestamp added
-                    && Long.compareUnsigned(added.getValue(), start.time()) > 0;
-            if (!later) {
+            if (Long.compareUnsigned(topologyTime(row.asDocument()), time) <= 0) {
                 shards.add(new ShardId(row.asDocument().getString("_id").getValue()));
             }
         }
         return shards;
+    }
+
+    /** Returns when the shard of a {@code config.shards} document was added. */
+    static long topologyTime(BsonDocument shard) {
+        return shard.get("topologyTime") instanceof BsonTimestamp added ? added.getValue() : 0;
     }
 
     /** Where a shard's part begins, of a stream that begins after a place. */
@@ -131,21 +134,26 @@ public final class OpenStreams {
                             false,
                             opener)
                     .cursors()) {
-                feeds.add(feed(cursor.shard(), of(cursor.shard(), start, finishedHere), Optional.of(cursor)));
+                feeds.add(feed(
+                        cursor.shard(), start.time(), of(cursor.shard(), start, finishedHere), Optional.of(cursor)));
             }
             return feeds;
         }
 
-        ShardFeed added(ShardId shard, ResumeToken after) {
-            return new ShardFeed(shard, services, after, Optional.empty(), (position, operation) -> {
-                // The cached address can be that of a removed shard with the same name.
-                var _ = services.shards().all(operation);
-                return again(shard, position, operation);
-            });
+        ShardFeed added(ShardId shard, long topologyTime, ResumeToken after) {
+            return feed(shard, topologyTime, after, Optional.empty());
         }
 
-        private ShardFeed feed(ShardId shard, ResumeToken after, Optional<ShardCursor> cursor) {
-            return new ShardFeed(shard, services, after, cursor, (place, operation) -> again(shard, place, operation));
+        /** Creates a feed of the shard that had this name at {@code time}. */
+        private ShardFeed feed(ShardId shard, long time, ResumeToken after, Optional<ShardCursor> cursor) {
+            return new ShardFeed(shard, services, after, cursor, (position, operation) -> {
+                // A new shard with a removed one's name lacks its events. The listing also reloads addresses.
+                boolean onConfigServers = shard.equals(Shards.CATALOG) || shard.equals(ShardId.CONFIG);
+                if (!onConfigServers && !shards(time, operation).contains(shard)) {
+                    throw ClusterStream.historyLost(shard);
+                }
+                return again(shard, position, operation);
+            });
         }
 
         private ShardCursor again(ShardId shard, ResumeToken after, Operation operation) {

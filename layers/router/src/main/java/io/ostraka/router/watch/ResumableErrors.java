@@ -10,6 +10,7 @@ final class ResumableErrors {
             ErrorCode.CURSOR_NOT_FOUND,
             ErrorCode.CURSOR_KILLED,
             ErrorCode.HOST_UNREACHABLE,
+            ErrorCode.CONFIG_SERVER_UNREACHABLE,
             ErrorCode.NETWORK_TIMEOUT,
             ErrorCode.EXCEEDED_TIME_LIMIT,
             ErrorCode.MAX_TIME_MS_EXPIRED,

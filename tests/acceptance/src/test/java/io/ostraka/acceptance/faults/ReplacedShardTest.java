@@ -1,11 +1,14 @@
 package io.ostraka.acceptance.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.command.transaction.CommitRequests.DecisionRequest;
@@ -17,6 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Removes a shard whose address other processes have cached. It keeps running, and another replica set can take its name. */
 @Tag("long")
 class ReplacedShardTest {
+    private static final List<Document> INSERTS = List.of(Document.parse("{$match: {operationType: 'insert'}}"));
+
     private final LossyNetwork network = new LossyNetwork(Clock.SYSTEM, 1, 0, 0);
     private LossyCluster cluster;
     private MongoClient client;
@@ -69,8 +77,7 @@ class ReplacedShardTest {
         if (!openedBefore) {
             replaceShard();
         }
-        try (var stream = stale.watch(List.of(Document.parse("{$match: {operationType: 'insert'}}")))
-                .cursor()) {
+        try (var stream = stale.watch(INSERTS).cursor()) {
             if (openedBefore) {
                 replaceShard();
             }
@@ -96,6 +103,47 @@ class ReplacedShardTest {
         network.drop(_ -> false);
         assertThat(collection(client, "a").countDocuments()).isEqualTo(2);
         commit.join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aResumedChangeStreamReportsTheLostHistory(boolean replaced) throws IOException {
+        removeShard();
+        BsonDocument token;
+        try (var stream = client.watch(INSERTS).cursor()) {
+            collection(client, "a").insertOne(new Document());
+            token = stream.next().getResumeToken();
+        }
+        admin.run(new Document("addShard", cluster.startShard()).append("name", "shard1"));
+        create("lost", "shard1");
+        collection(client, "lost").insertOne(new Document());
+        if (replaced) {
+            replaceShard();
+        } else {
+            removeShard();
+        }
+        assertHistoryLost(() -> client.watch(INSERTS).resumeAfter(token).cursor());
+    }
+
+    @Test
+    void aLaggingChangeStreamDoesNotReopenOnTheNewShard() {
+        var stream = client.watch(INSERTS).batchSize(1).cursor();
+        collection(client, "b")
+                .insertMany(Stream.generate(Document::new).limit(500).toList());
+        replaceShard();
+        var _ = cluster.restart(2);
+        assertHistoryLost(() -> stream);
+    }
+
+    /** Expects the error before the event of a new write. */
+    private void assertHistoryLost(Supplier<MongoCursor<ChangeStreamDocument<Document>>> open) {
+        collection(client, "a").insertOne(new Document());
+        assertThatThrownBy(() -> {
+                    try (var stream = open.get()) {
+                        var _ = Stream.generate(stream::next).anyMatch(event -> "a".equals(event.getDatabaseName()));
+                    }
+                })
+                .hasMessageContaining("ChangeStreamHistoryLost");
     }
 
     @Test
