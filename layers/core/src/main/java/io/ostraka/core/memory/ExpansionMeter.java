@@ -21,7 +21,7 @@ public final class ExpansionMeter {
         if (bytes - chargedBytes > STEP_BYTES) {
             if (bytes > MAX_BYTES) {
                 throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
-                        "A geometry or the index keys of one document need more than %d bytes of memory. Split the value, or give the server a larger heap.",
+                        "A geometry, a collation key or the index keys of one document need more than %d bytes of memory. Split the value, or give the server a larger heap.",
                         MAX_BYTES);
             }
             QueryMemory.current().checkInterrupted();

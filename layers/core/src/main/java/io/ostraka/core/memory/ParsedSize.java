@@ -98,10 +98,22 @@ public final class ParsedSize {
                                         ? pathParts(element.array(), element.valueOffset(), element.valueSize())
                                         : 0);
                     case STRING -> copies * size + (query ? interpreted(element) : 0);
+                    case BINARY -> copies * (size + (query ? VALUE_BYTES * maskPositions(element) : 0));
                     case REGULAR_EXPRESSION -> copies * (size + PATTERN_BYTES);
                     case JAVASCRIPT_WITH_SCOPE -> copies * size * SPLIT_FACTOR;
                     default -> copies * size;
                 };
+    }
+
+    /** The binary mask of {@code $bitsAllSet} and similar operators is parsed into the positions of its set bits. */
+    private static long maskPositions(RawCursor binary) {
+        long positions = 0;
+        if (isOperator(binary) && binary.name().startsWith("$bits")) {
+            for (int i = 0; i < binary.valueSize(); i++) {
+                positions += Integer.bitCount(binary.array()[binary.valueOffset() + i] & 0xFF);
+            }
+        }
+        return positions;
     }
 
     private static boolean isOneOf(RawCursor operator, List<String> names) {

@@ -12,6 +12,8 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.memory.ExpansionMeter;
+import io.ostraka.query.value.LongStrings;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Optional;
@@ -42,6 +44,12 @@ public final class Collation {
             "normalization",
             "backwards",
             "version");
+
+    /** Only key bytes beyond this many per character are charged. One character can expand to 18 letters. */
+    private static final long ORDINARY_KEY_BYTES = 6;
+
+    private static final int KEY_COPIES = 8;
+    private static final int MEASURED_CHARACTERS = 1 << 16;
 
     private final BsonDocument shown;
     private final Collator collator;
@@ -210,18 +218,22 @@ public final class Collation {
 
     /** A value by which the one at hand compares; itself where it holds no string. */
     public BsonValue fold(BsonValue value) {
-        if (isSimple()) {
-            return value;
-        }
+        return isSimple() ? value : fold(value, new ExpansionMeter());
+    }
+
+    private BsonValue fold(BsonValue value, ExpansionMeter meter) {
         return switch (value.getBsonType()) {
-            case STRING -> text(value.asString().getValue());
-            case SYMBOL -> text(value.asSymbol().getSymbol());
+            case STRING -> text(value.asString().getValue(), meter);
+            case SYMBOL -> text(value.asSymbol().getSymbol(), meter);
             case DOCUMENT -> {
                 BsonDocument folded = new BsonDocument();
-                value.asDocument().forEach((name, field) -> folded.put(name, fold(field)));
+                value.asDocument().forEach((name, field) -> folded.put(name, fold(field, meter)));
                 yield folded;
             }
-            case ARRAY -> new BsonArray(value.asArray().stream().map(this::fold).toList());
+            case ARRAY ->
+                new BsonArray(value.asArray().stream()
+                        .map(element -> fold(element, meter))
+                        .toList());
             default -> value;
         };
     }
@@ -231,8 +243,23 @@ public final class Collation {
         return isSimple() || !concerns(value.typeByte()) ? value : RawCursor.of(fold(value.value()));
     }
 
-    private BsonString text(String text) {
+    private BsonString text(String text, ExpansionMeter meter) {
+        // Without normalization, ICU still rescans the marks after each Tibetan vowel sign AA.
+        if (collator.getDecomposition() == Collator.CANONICAL_DECOMPOSITION
+                || collator.getStrength() == Collator.IDENTICAL
+                || text.indexOf('\u0F71') >= 0) {
+            LongStrings.checkNormalizable(text);
+        }
+        if (text.length() > MEASURED_CHARACTERS) {
+            // Measure the key in pieces, because it may not fit in the heap.
+            for (int from = 0; from < text.length(); from += MEASURED_CHARACTERS) {
+                var _ = text(text.substring(from, Math.min(text.length(), from + MEASURED_CHARACTERS)), meter);
+            }
+        }
         byte[] key = collator.getCollationKey(text).toByteArray();
+        if (text.length() <= MEASURED_CHARACTERS) {
+            meter.add(KEY_COPIES * Math.max(0, key.length - ORDINARY_KEY_BYTES * (text.length() + 1)));
+        }
         return new BsonString(new String(key, 0, key.length - 1, StandardCharsets.ISO_8859_1)); // it ends with a zero
     }
 

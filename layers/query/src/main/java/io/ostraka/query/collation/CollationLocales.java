@@ -5,6 +5,7 @@ import com.ibm.icu.lang.UProperty;
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.RuleBasedCollator;
 import com.ibm.icu.util.ULocale;
+import io.ostraka.query.value.LongStrings;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +52,7 @@ final class CollationLocales {
             applyKeywords(
                     collator,
                     name -> Optional.ofNullable(ULocale.getKeywordValue(id, name))
-                            .map(value -> value.toLowerCase(Locale.ROOT)));
+                            .map(LongStrings::toLowerCase));
             return Optional.of(collator);
         } catch (IllegalArgumentException invalid) {
             return Optional.empty();

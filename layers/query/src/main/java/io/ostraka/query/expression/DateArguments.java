@@ -11,7 +11,6 @@ import io.ostraka.query.date.DateUnit;
 import io.ostraka.query.date.DateZone;
 import io.ostraka.query.value.Values;
 import java.time.DayOfWeek;
-import java.util.Locale;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -60,9 +59,9 @@ final class DateArguments {
         if (!value.isString()) {
             throw location(5439015, "'startOfWeek' must be a string, but got %s", Values.typeName(value));
         }
-        String text = value.asString().getValue().toUpperCase(Locale.ROOT);
+        String text = value.asString().getValue();
         for (DayOfWeek day : DayOfWeek.values()) {
-            if (day.name().equals(text) || (text.length() == 3 && day.name().startsWith(text))) {
+            if (day.name().equalsIgnoreCase(text) || day.name().substring(0, 3).equalsIgnoreCase(text)) {
                 return day;
             }
         }

@@ -91,9 +91,10 @@ final class EvaluationMemory implements AutoCloseable {
 
     void beforeDecoding(RawDocument document, FieldPath path) {
         if (document.size() > SMALL_DOCUMENT_BYTES) {
+            // Finding a field can scan the whole document, even if its value is small or missing.
+            context.interruption().check();
             long bytes = Decoding.announce(decodedBytes(document, path, 0));
             holdTotal(held + bytes);
-            addWork(bytes / ValueSize.VALUE_BYTES);
         }
     }
 

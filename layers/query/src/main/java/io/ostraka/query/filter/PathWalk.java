@@ -2,13 +2,20 @@ package io.ostraka.query.filter;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ExpansionMeter;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * How a filter's path meets arrays: a path goes through an array into each of its documents, and by position if its
  * next part is a number; at its end an array stands for its elements and for itself.
  */
 final class PathWalk {
+    private static final int SHORT_PATH_PARTS = 8;
+    private static final int VISIT_HEAP_BYTES = 64;
+
     private PathWalk() {}
 
     /** A test of one value; null is a missing one. */
@@ -23,6 +30,30 @@ final class PathWalk {
         /** Whether an element selected by its position is searched like the value of a field. */
         default boolean looksIntoPositions() {
             return false;
+        }
+    }
+
+    /** Visits an array once per path part. Trying each number as a name and as a position would take exponential time. */
+    private record Memoized(CursorTest inner, Set<Long> visited, ExpansionMeter meter) implements CursorTest {
+        boolean isFirstVisit(RawCursor array, int part) {
+            QueryMemory.current().checkInterrupted();
+            meter.add(VISIT_HEAP_BYTES);
+            return visited.add((long) array.valueOffset() << Integer.SIZE | part);
+        }
+
+        @Override
+        public boolean test(RawCursor valueOrNull) {
+            return inner.test(valueOrNull);
+        }
+
+        @Override
+        public boolean looksIntoArrays() {
+            return inner.looksIntoArrays();
+        }
+
+        @Override
+        public boolean looksIntoPositions() {
+            return inner.looksIntoPositions();
         }
     }
 
@@ -47,6 +78,14 @@ final class PathWalk {
             return test.test(null);
         }
         int position = path.index(part + 1);
+        if (position >= 0 && part > SHORT_PATH_PARTS) {
+            if (!(test instanceof Memoized memoized)) {
+                return at(found, path, part, new Memoized(test, new HashSet<>(), new ExpansionMeter()));
+            }
+            if (!memoized.isFirstVisit(found, part)) {
+                return false;
+            }
+        }
         RawCursor element = found.document().cursor();
         for (int i = 0; element.next(); i++) {
             if (element.isDocument() && any(element.document(), path, part + 1, test)) {

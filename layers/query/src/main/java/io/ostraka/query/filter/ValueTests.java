@@ -4,6 +4,7 @@ import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.filter.PathWalk.CursorTest;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
@@ -89,6 +90,7 @@ final class ValueTests {
             if (values.test(value)) {
                 return true;
             }
+            QueryMemory.checkInterruptedBefore(patterns.length);
             for (CursorTest pattern : patterns) {
                 if (pattern.test(value)) {
                     return true;
@@ -186,6 +188,7 @@ final class ValueTests {
     }
 
     private static boolean bitsHold(ValueTest.BitTest test, java.util.function.IntPredicate isSet) {
+        QueryMemory.checkInterruptedBefore(test.positions().size());
         return switch (test.bits()) {
             case ALL_SET -> test.positions().stream().allMatch(isSet::test);
             case ANY_SET -> test.positions().stream().anyMatch(isSet::test);

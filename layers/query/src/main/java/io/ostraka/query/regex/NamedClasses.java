@@ -1,7 +1,7 @@
 package io.ostraka.query.regex;
 
 import com.ibm.icu.text.UnicodeSet;
-import java.util.Locale;
+import io.ostraka.query.value.LongStrings;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -63,7 +63,7 @@ final class NamedClasses {
     }
 
     static UnicodeSet property(String name) {
-        String key = name.toLowerCase(Locale.ROOT);
+        String key = LongStrings.toLowerCase(name);
         return switch (key) {
             case "xan" -> posix("alnum", true);
             case "xsp", "xps" -> posix("space", true);

@@ -2,6 +2,7 @@ package io.ostraka.query.schema;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,6 +30,8 @@ record PropertyPath(RawDocument document, String name) {
             return test.test(value);
         }
         if (value.isArray()) {
+            // Each numeric part is tried as a name and as a position, which can take exponential time.
+            QueryMemory.current().checkInterrupted();
             for (RawCursor element = value.document().cursor(); element.next(); ) {
                 if (element.isDocument() && inField(element.document(), dot + 1, test)) {
                     return true;

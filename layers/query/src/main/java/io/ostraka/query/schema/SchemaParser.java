@@ -12,6 +12,7 @@ import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,19 +183,18 @@ public final class SchemaParser {
 
     /** Different names, at least one. */
     private static List<String> names(String keyword, BsonValue argument) {
-        List<String> names = new ArrayList<>();
+        Set<String> names = new LinkedHashSet<>();
         for (BsonValue element : elements(keyword, argument)) {
             if (!element.isString()) {
                 throw TYPE_MISMATCH.because("$jsonSchema keyword '%s' must be an array of strings", keyword);
             }
             String name = element.asString().getValue();
-            if (names.contains(name)) {
+            if (!names.add(name)) {
                 throw FAILED_TO_PARSE.because(
                         "$jsonSchema keyword '%s' array cannot contain duplicate values", keyword);
             }
-            names.add(name);
         }
-        return names;
+        return List.copyOf(names);
     }
 
     private static List<Schema> list(String keyword, BsonValue argument, Level level) {

@@ -2,13 +2,13 @@ package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.query.value.LongStrings;
 import io.ostraka.query.value.Substrings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,7 +100,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
 
     /** A text as phrases are looked for in it. */
     private String seen(String text) {
-        String cased = caseSensitive ? text : text.toLowerCase(Locale.ROOT);
+        String cased = caseSensitive ? text : LongStrings.toLowerCase(text);
         return diacriticSensitive ? cased : Words.withoutMarks(cased);
     }
 

@@ -1,18 +1,21 @@
 package io.ostraka.query.text;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.query.value.LongStrings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.WordlistLoader;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
 import org.tartarus.snowball.SnowballStemmer;
+import org.tartarus.snowball.ext.GermanStemmer;
 
 /**
  * The words of a text in one language: parted at what is neither letter nor digit, without those that say nothing, and
@@ -24,7 +27,12 @@ final class Words {
         static final Care NONE = new Care(false, false);
     }
 
-    private static final int WORDS_BETWEEN_CHECKS = 8192;
+    private static final int CHARACTERS_BETWEEN_CHECKS = 16_384;
+
+    private static final int LONG_WORD = 100_000;
+    private static final long MAX_MOVED_CHARACTERS = 1L << 35;
+    private static final Pattern RESIZED = Pattern.compile("[ãõëï]");
+    private static final Pattern RESIZED_IN_GERMAN = Pattern.compile("ß|[aou]e");
 
     private final CharArraySet stopWords;
     private final Optional<SnowballStemmer> stemmer;
@@ -71,10 +79,12 @@ final class Words {
     }
 
     private void emit(String written, Care care, CharArraySet skipped, Consumer<String> action) {
-        if (++count % WORDS_BETWEEN_CHECKS == 0) {
+        count += written.length();
+        if (count >= CHARACTERS_BETWEEN_CHECKS) {
+            count = 0;
             QueryMemory.current().checkInterrupted();
         }
-        String lower = written.toLowerCase(Locale.ROOT).replace('\u2019', '\'');
+        String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
         if (!skipped.contains(lower)) {
             String kept = stemmed(care.ofCase ? written : lower);
             action.accept(care.ofMarks ? kept : withoutMarks(kept));
@@ -85,14 +95,30 @@ final class Words {
         if (stemmer.isEmpty()) {
             return word;
         }
+        if (word.length() > LONG_WORD) {
+            checkStemmable(word, stemmer.get());
+        }
         SnowballStemmer each = stemmer.get();
         each.setCurrent(word);
         each.stem();
         return each.getCurrent();
     }
 
+    /** A stemmer moves the rest of the word whenever a replacement changes its length, and cannot be interrupted. */
+    private static void checkStemmable(String word, SnowballStemmer stemmer) {
+        long resized = (stemmer instanceof GermanStemmer ? RESIZED_IN_GERMAN : RESIZED)
+                .matcher(word)
+                .results()
+                .count();
+        if (resized * word.length() > MAX_MOVED_CHARACTERS) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "Cannot stem a word of %d characters for text search. Use the language 'none'.", word.length());
+        }
+    }
+
     /** A text whose letters have lost what is over and under them. */
     static String withoutMarks(String text) {
+        LongStrings.checkNormalizable(text);
         String composed = java.text.Normalizer.normalize(text, java.text.Normalizer.Form.NFC);
         char[] folded = new char[4 * composed.length()];
         int length = ASCIIFoldingFilter.foldToASCII(composed.toCharArray(), 0, folded, 0, composed.length());

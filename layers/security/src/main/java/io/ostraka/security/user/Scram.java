@@ -28,6 +28,9 @@ public enum Scram {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** SASLprep takes quadratic time for combining marks. */
+    private static final int MAX_NON_ASCII_CHARACTERS = 16_384;
+
     private final String digest;
     private final int defaultIterations;
     private final int saltBytes;
@@ -65,6 +68,10 @@ public enum Scram {
                 return HexFormat.of()
                         .formatHex(MessageDigest.getInstance("MD5")
                                 .digest((user + ":mongo:" + password).getBytes(StandardCharsets.UTF_8)));
+            }
+            if (password.chars().filter(character -> character > 0x7F).count() > MAX_NON_ASCII_CHARACTERS) {
+                throw ErrorCode.BAD_VALUE.because(
+                        "A password can have at most %d non-ASCII characters", MAX_NON_ASCII_CHARACTERS);
             }
             return StringPrep.getInstance(StringPrep.RFC4013_SASLPREP).prepare(password, StringPrep.DEFAULT);
         } catch (StringPrepParseException prohibited) {

@@ -8,7 +8,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -60,15 +59,19 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         };
     }
 
+    private static Mode modeNamed(String name) {
+        for (Mode mode : Mode.values()) {
+            if (mode.name().equalsIgnoreCase(name)) {
+                return mode;
+            }
+        }
+        throw ErrorCode.BAD_VALUE.because("Could not parse $readPreference mode '%s'.", name);
+    }
+
     private static ReadPreference of(RawDocument raw) {
         BsonDocument document = raw.toBson();
         String word = document.get("mode") instanceof BsonString text ? text.getValue() : "primary";
-        Mode mode;
-        try {
-            mode = Mode.valueOf(word.toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException unknown) {
-            throw ErrorCode.BAD_VALUE.because("Could not parse $readPreference mode '%s'.", word);
-        }
+        Mode mode = modeNamed(word);
         List<BsonDocument> tags = tags(document.get("tags"));
         long staleness = staleness(document.get("maxStalenessSeconds"));
         if (mode == Mode.PRIMARY && (staleness != ANY_STALENESS || tags.stream().anyMatch(set -> !set.isEmpty()))) {
