@@ -13,7 +13,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.query.value.LongStrings;
+import io.ostraka.query.value.UninterruptibleCalls;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Optional;
@@ -245,18 +245,22 @@ public final class Collation {
 
     private BsonString text(String text, ExpansionMeter meter) {
         // Without normalization, ICU still rescans the marks after each Tibetan vowel sign AA.
-        if (collator.getDecomposition() == Collator.CANONICAL_DECOMPOSITION
+        boolean comparesMarks = collator.getDecomposition() == Collator.CANONICAL_DECOMPOSITION
                 || collator.getStrength() == Collator.IDENTICAL
-                || text.indexOf('\u0F71') >= 0) {
-            LongStrings.checkNormalizable(text);
-        }
+                || text.indexOf('\u0F71') >= 0;
+        boolean slow = comparesMarks && CombiningMarks.isSlowToCollate(text);
         if (text.length() > MEASURED_CHARACTERS) {
             // Measure the key in pieces, because it may not fit in the heap.
             for (int from = 0; from < text.length(); from += MEASURED_CHARACTERS) {
                 var _ = text(text.substring(from, Math.min(text.length(), from + MEASURED_CHARACTERS)), meter);
             }
         }
-        byte[] key = collator.getCollationKey(text).toByteArray();
+        // An abandoned call must not hold the lock of the shared collator.
+        byte[] key = (slow
+                        ? UninterruptibleCalls.run(
+                                () -> collator.cloneAsThawed().getCollationKey(text))
+                        : collator.getCollationKey(text))
+                .toByteArray();
         if (text.length() <= MEASURED_CHARACTERS) {
             meter.add(KEY_COPIES * Math.max(0, key.length - ORDINARY_KEY_BYTES * (text.length() + 1)));
         }

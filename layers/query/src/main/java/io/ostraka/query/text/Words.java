@@ -2,7 +2,9 @@ package io.ostraka.query.text;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.query.collation.CombiningMarks;
 import io.ostraka.query.value.LongStrings;
+import io.ostraka.query.value.UninterruptibleCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -30,15 +32,17 @@ final class Words {
     private static final int CHARACTERS_BETWEEN_CHECKS = 16_384;
 
     private static final int LONG_WORD = 100_000;
-    private static final long MAX_MOVED_CHARACTERS = 1L << 35;
+    private static final long MAX_MOVED_CHARACTERS = 1L << 41;
     private static final Pattern RESIZED = Pattern.compile("[ãõëï]");
     private static final Pattern RESIZED_IN_GERMAN = Pattern.compile("ß|[aou]e");
 
+    private final Language language;
     private final CharArraySet stopWords;
     private final Optional<SnowballStemmer> stemmer;
     private long count;
 
     Words(Language language) {
+        this.language = language;
         stopWords = language.stopWords();
         stemmer = language.stemmer();
     }
@@ -97,11 +101,15 @@ final class Words {
         }
         if (word.length() > LONG_WORD) {
             checkStemmable(word, stemmer.get());
+            return UninterruptibleCalls.run(() -> stem(word, language.stemmer().orElseThrow()));
         }
-        SnowballStemmer each = stemmer.get();
-        each.setCurrent(word);
-        each.stem();
-        return each.getCurrent();
+        return stem(word, stemmer.get());
+    }
+
+    private static String stem(String word, SnowballStemmer stemmer) {
+        stemmer.setCurrent(word);
+        stemmer.stem();
+        return stemmer.getCurrent();
     }
 
     /** A stemmer moves the rest of the word whenever a replacement changes its length, and cannot be interrupted. */
@@ -118,8 +126,7 @@ final class Words {
 
     /** A text whose letters have lost what is over and under them. */
     static String withoutMarks(String text) {
-        LongStrings.checkNormalizable(text);
-        String composed = java.text.Normalizer.normalize(text, java.text.Normalizer.Form.NFC);
+        String composed = CombiningMarks.compose(text);
         char[] folded = new char[4 * composed.length()];
         int length = ASCIIFoldingFilter.foldToASCII(composed.toCharArray(), 0, folded, 0, composed.length());
         return new String(folded, 0, length);

@@ -2,6 +2,8 @@ package io.ostraka.query.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.query.collation.CombiningMarks;
+import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,23 @@ class LongStringsTest {
                     .toArray();
             String text = new String(points, 0, points.length);
             assertThat(LongStrings.toLowerCase(text)).isEqualTo(text.toLowerCase(Locale.ROOT));
+        }
+    }
+
+    @Test
+    void compositionMatchesTheJdk() {
+        int[] marks = {0x301, 0x316, 0x323, 0x308, 0x344, 0x345, 0x340, 0xF71, 0xF73, 0xF75, 0x1D165};
+        int[] starters = {'a', 'e', 0x1EC7, 0x3B1, 0x1100, 0x1161, 0x9C7, 0x9BE, 0x9CB, 0x1ACF};
+        Random random = new Random(1);
+        for (int i = 0; i < 5; i++) {
+            StringBuilder text = new StringBuilder();
+            for (int run = 0; run < 500; run++) {
+                text.appendCodePoint(starters[random.nextInt(starters.length)]);
+                random.ints(run == 1 ? 6_000 : random.nextInt(4), 0, marks.length)
+                        .forEach(index -> text.appendCodePoint(marks[index]));
+            }
+            assertThat(CombiningMarks.compose(text.toString()))
+                    .isEqualTo(Normalizer.normalize(text, Normalizer.Form.NFC));
         }
     }
 }

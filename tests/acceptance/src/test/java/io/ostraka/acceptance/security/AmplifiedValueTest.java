@@ -50,11 +50,23 @@ class AmplifiedValueTest extends SmallServersFixture {
     }
 
     @Test
-    void longRunsOfMarksAreRejected() throws IOException {
-        assertReplyContains("combining marks", "{insert: 'texts', documents: [{t: " + MARKS + "}]}");
+    void longRunsOfMarksAreIndexedButNotCollated() throws IOException {
+        assertReplyContains("\"n\": 1", "{insert: 'texts', documents: [{t: " + MARKS + "}]}");
         assertReplyContains(
                 "combining marks", "{find: 'values', filter: {a: " + MARKS + "}, collation: {locale: 'vi'}}");
         assertReplyContains("non-ASCII", "{createUser: 'marks', roles: [], pwd: " + MARKS + "}");
+    }
+
+    @Test
+    void slowStringsCanBeIndexedAndDeleted() throws IOException {
+        assertReplyContains(
+                "\"numIndexesAfter\": 3",
+                "{createIndexes: 'slow', indexes: [{key: {t: 'text'}, name: 't'}, {key: {c: 1}, name: 'c', collation: {locale: 'vi'}}]}");
+        assertReplyContains(
+                "\"n\": 1",
+                "{insert: 'slow', documents: [{language: 'de', t: '" + "ae".repeat(140_000) + "', c: 'a"
+                        + "\u0301\u0316".repeat(10_000) + "'}]}");
+        assertReplyContains("\"n\": 1", "{delete: 'slow', deletes: [{q: {}, limit: 0}]}");
     }
 
     @Test
