@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record ParticipantOptions(Snapshot snapshot, long time, Optional<TransactionId> retryableWrite) {
     public static final String FIELD = "$transaction";
+    private static final String MAY_QUEUE = "mayQueue";
 
     /** How a participant selects its snapshot. */
     public enum Snapshot {
@@ -51,13 +52,22 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
         return field != null && field.document().get("step") instanceof BsonInt32 step ? step.getValue() : 0;
     }
 
-    public void addTo(RawBuilder command, int step) {
+    /** Whether a statement may queue for a lock, because its internal transaction holds none on other shards. */
+    public static boolean mayQueue(Operation operation) {
+        RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
+        return field != null && field.document().find(MAY_QUEUE) != null;
+    }
+
+    public void addTo(RawBuilder command, int step, boolean mayQueue) {
         command.openDocument(FIELD)
                 .put("snapshot", snapshot.name())
                 .put("time", time)
                 .put("step", step)
                 .put(GlobalIndex.FIELD, true);
         retryableWrite.ifPresent(id -> command.put("retryableWrite", id.toRaw()));
+        if (mayQueue) {
+            command.put(MAY_QUEUE, true);
+        }
         command.close();
     }
 

@@ -138,8 +138,8 @@ public final class Transactions {
 
     /**
      * Ordinary writes queue for a document's lock, so an internal transaction that only retried would never get a hot
-     * document. After a conflict it queues too, and restarts with that lock. It does not queue for a lock that a transaction
-     * holds, which may be waiting on another shard. If two still deadlock, their idle participants expire.
+     * document. After a conflict it queues too, and restarts with that lock. It does not queue if it may hold locks on
+     * another shard, or behind a transaction, which can stay open for long.
      */
     private RawDocument runFirst(WriteParts parts, Term term, TransactionId id, Statement statement) {
         Transaction transaction = start(parts, term, id, statement, term.locks().begin());
@@ -148,7 +148,8 @@ public final class Transactions {
         } catch (CommandException error) {
             Transaction.Conflict conflict = transaction
                     .conflict()
-                    .filter(_ -> transaction.isInternal() && error.code() == ErrorCode.WRITE_CONFLICT)
+                    .filter(_ -> ParticipantOptions.mayQueue(statement.operation())
+                            && error.code() == ErrorCode.WRITE_CONFLICT)
                     .filter(found -> !term.locks().isHeldByTransaction(found.collection(), found.id()))
                     .orElseThrow(() -> error);
             return execute(parts, restartWithLock(parts, transaction, statement, conflict), statement);

@@ -24,6 +24,11 @@ public final class InternalTransaction implements AutoCloseable {
         return operation;
     }
 
+    /** Declares that several shards will lock existing documents at once. Queuing for those locks could deadlock. */
+    public void markLocksInParallel() {
+        transaction.markLocksInParallel();
+    }
+
     /**
      * Commits with the client's write concern.
      *

@@ -44,6 +44,7 @@ public final class RoutedTransaction {
     private final ReentrantLock lock = new ReentrantLock();
     private ParticipantOptions options;
     private boolean canPrepare = true;
+    private boolean locksInParallel;
     private int steps;
     /** The groups of entry changes that shards have requested and the router has not applied. */
     private int unappliedEntries;
@@ -126,6 +127,10 @@ public final class RoutedTransaction {
         options = new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, time, Optional.empty());
     }
 
+    synchronized void markLocksInParallel() {
+        locksInParallel = true;
+    }
+
     /** Adds a shard as a participant, and returns the command as a statement for it. */
     public synchronized RawDocument statementFor(ShardId shard, RawDocument command) {
         checkOpen();
@@ -138,7 +143,7 @@ public final class RoutedTransaction {
                 statement.element(field);
             }
         }
-        options.addTo(id.addTo(statement), ++steps);
+        options.addTo(id.addTo(statement), ++steps, isInternal() && !locksInParallel && writers.isEmpty());
         if (participants.add(shard)) {
             statement.put("startTransaction", true);
         }

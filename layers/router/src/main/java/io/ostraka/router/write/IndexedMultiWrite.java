@@ -215,6 +215,9 @@ final class IndexedMultiWrite {
         List<ShardRequest> requests = requests(batch);
         operation.proposes();
         try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
+            if (batch.size() > 1 && requests.size() > 1) {
+                transaction.markLocksInParallel();
+            }
             List<RawDocument> replies;
             try {
                 replies = services.gather().replies(routing.namespace().database(), requests, transaction.operation());

@@ -12,6 +12,7 @@ import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -323,6 +324,39 @@ class SlowOperationsTest {
             int updates = whileDocumentIsHot(
                     () -> run("d", "{update: 'c', updates: [{q: {k: 1}, u: {$set: {k: 101}}}], " + SESSION + "}"));
             assertThat(count("c", "{k: 101, n: " + updates + "}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void indexedMultiUpdatesThatReachShardsInOppositeOrdersDoNotDeadlock() throws Exception {
+        simulate(() -> {
+            run("d", "{insert: 'c', documents: [{k: 1}, {k: 101}]}");
+            run("d", "{createIndexes: 'c', indexes: [{key: {u: 1}, name: 'u', global: true}]}");
+            AtomicInteger starts = new AtomicInteger();
+            network.observe(frame -> {
+                if (new String(frame, StandardCharsets.ISO_8859_1).contains("startTransaction")
+                        && starts.incrementAndGet() == 2) {
+                    scheduler.pause(Duration.ofMillis(500).toNanos());
+                }
+            });
+            patience = Duration.ofSeconds(5); // A deadlock would last until a participant expires.
+            List<Runnable> writers = new ArrayList<>();
+            for (int shard : List.of(0, 1)) {
+                world.slowLargeWrites(shard, Duration.ofSeconds(1));
+                writers.add(() -> run(
+                        "d",
+                        "{update: 'c', updates: [{q: {k: " + (1 + 100 * shard) + "}, u: {$set: {text: '" + LARGE
+                                + "'}}}]}"));
+                writers.add(() -> {
+                    scheduler.pause(Duration.ofMillis(100L + 200L * shard).toNanos());
+                    world.slowLargeWrites(shard, Duration.ZERO);
+                    client = world.client(); // Each update uses another router.
+                    run("d", "{update: 'c', updates: [{q: {}, u: {$inc: {u: 1}}, multi: true}]}");
+                });
+            }
+            World.together(writers);
+            assertThat(count("c", "{u: 2}")).isEqualTo(2);
         });
     }
 
