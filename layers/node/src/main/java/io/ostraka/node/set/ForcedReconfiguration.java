@@ -97,6 +97,11 @@ final class ForcedReconfiguration {
     }
 
     private BsonDocument runOn(MemberProbe primary) {
+        if (!isWanted(primary)) {
+            throw ErrorCode.NODE_NOT_FOUND.because(
+                    "Cannot force the configuration: it omits the primary, %s. Run rs.stepDown() there or stop it first.",
+                    primary.host());
+        }
         return isSelf(primary) ? runHere() : forward(primary);
     }
 

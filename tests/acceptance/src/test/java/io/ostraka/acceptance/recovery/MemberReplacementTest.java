@@ -308,11 +308,14 @@ class MemberReplacementTest {
     @Tag("long")
     void aMajorityWithPriorityZeroCanForceAConfiguration() {
         List<Node> nodes = start(3);
-        nodes.getFirst().close();
         Document config =
                 ReplicaSets.config(1, nodes.get(1).address(), nodes.get(2).address());
         config.getList("members", Document.class).getLast().put("priority", 1);
-        nodes.get(1).admin().run(new Document("replSetReconfig", config).append("force", true));
+        Document force = new Document("replSetReconfig", config).append("force", true);
+        assertThatThrownBy(() -> nodes.get(1).admin().run(force))
+                .hasMessageContaining("omits the primary, " + nodes.getFirst().address());
+        nodes.getFirst().close();
+        nodes.get(1).admin().run(force);
         try (MongoClient client =
                 MongoClients.create("mongodb://" + nodes.get(1).address() + "/?replicaSet=rs")) {
             data(client).withWriteConcern(new WriteConcern(2)).insertMany(documents(100, 110, 10));
