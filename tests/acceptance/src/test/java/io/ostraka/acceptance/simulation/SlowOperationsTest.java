@@ -319,6 +319,30 @@ class SlowOperationsTest {
 
     @Test
     @Tag("long")
+    void aLargeDocumentMovesWhileAThirdShardHoldsItsIndexEntries() throws Exception {
+        shards = 3;
+        simulate(() -> {
+            insert("c", 1, "x".repeat(4_000_000));
+            run("d", "{update: 'c', updates: [{q: {k: 0}, u: {$set: {a: 1, b: 2, c: 3, d: 4, e: 5, f: 6}}}]}");
+            for (String field : List.of("a", "b", "c", "d", "e", "f")) {
+                run(
+                        "d",
+                        "{createIndexes: 'c', indexes: [{key: {" + field + ": 1}, name: '" + field
+                                + "', global: true}]}");
+            }
+            network.slowLargeReplies(Duration.ofSeconds(8));
+            network.observe(frame -> {
+                if (frame.length > 4_000_000) {
+                    scheduler.pause(Duration.ofSeconds(8).toNanos());
+                }
+            });
+            run("d", "{update: 'c', updates: [{q: {k: 0}, u: {$set: {k: 101}}}], " + SESSION + "}");
+            assertThat(count("c", "{k: 101, a: 1}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
     void shardKeyUpdateMovesAHotDocument() throws Exception {
         simulate(() -> {
             int updates = whileDocumentIsHot(
