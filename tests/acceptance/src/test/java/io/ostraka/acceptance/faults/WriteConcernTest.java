@@ -3,6 +3,8 @@ package io.ostraka.acceptance.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoWriteConcernException;
+import com.mongodb.ReadPreference;
+import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ClusterByHand;
@@ -89,6 +91,23 @@ class WriteConcernTest {
             assertThat(concernError(client, "{aggregate: 'c', pipeline: [{$out: 'out'}], explain: true}"))
                     .isZero();
             check(client, List.of("{aggregate: 'c', pipeline: [], cursor: {}"), "{w: 2}", 0);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aWriteToBothOfTwoMembersIsVisibleOnTheSecondary() {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient client = cluster.client()) {
+            cluster.shard("shard0", 2);
+            var collection = client.getDatabase("w")
+                    .getCollection("c")
+                    .withWriteConcern(WriteConcern.W2)
+                    .withReadPreference(ReadPreference.secondary());
+            for (int count = 1; count <= 300; count++) {
+                collection.insertOne(new Document());
+                assertThat(collection.countDocuments()).isEqualTo(count);
+            }
         }
     }
 

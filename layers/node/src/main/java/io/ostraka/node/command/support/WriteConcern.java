@@ -51,7 +51,11 @@ public final class WriteConcern implements WriteConcernGate.Replication {
         BsonValue w = concern.get("w");
         long millis = concern.get("wtimeout") instanceof BsonNumber number ? number.longValue() : 0;
         checkSatisfiable(config, w);
-        boolean met = (w.isNumber() && w.asNumber().longValue() <= quorum)
+        // A commit shows that a quorum stored the write. A client that names all members also expects to read it from
+        // each.
+        boolean met = (w.isNumber()
+                        && w.asNumber().longValue()
+                                <= Math.min(quorum, config.members().size() - 1))
                 || progress.awaitApplied(
                         views.time(), applied -> isMet(set.config().orElse(config), w, applied), millis, operation);
         return met ? Optional.empty() : Optional.of(late(concern));
