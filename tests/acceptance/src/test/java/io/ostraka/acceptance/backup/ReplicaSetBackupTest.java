@@ -233,6 +233,20 @@ class ReplicaSetBackupTest {
 
     @Test
     @Tag("long")
+    void followingRetriesALoginDuringAnOutageButNotAWrongPassword() {
+        Admin admin = new Admin(client);
+        admin.run("{createUser: 'operator', pwd: 'secret', roles: ['backup']}");
+        ToolRun run = ToolRun.follow(uri.replace("//", "//operator:secret@") + "&maxIdleTimeMS=500", archive);
+        admin.run(
+                "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['saslContinue'], errorCode: 6}}");
+        assertThat(run.awaitOutput("Retrying")).doesNotContain("password");
+        admin.run("{updateUser: 'operator', pwd: 'changed'}");
+        admin.run("{configureFailPoint: 'failCommand', mode: 'off'}");
+        assertThat(run.exitsWith(1)).contains("Check the user, password");
+    }
+
+    @Test
+    @Tag("long")
     void aFailoverDuringTheCopyTakesANewCheckpoint() throws IOException {
         try (MemberProcess second = open(directory.resolve("second"), 0)) {
             addMember(source, second);

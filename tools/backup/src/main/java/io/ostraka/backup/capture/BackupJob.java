@@ -74,7 +74,9 @@ public final class BackupJob {
     /** Explains a driver error without the full reply. */
     public static String describe(MongoException error) {
         if (error instanceof MongoSecurityException) {
-            return "Authentication failed. Check the user, password and authSource.";
+            return error.getCause() instanceof MongoException cause && Deployment.isTransient(cause)
+                    ? describe(cause)
+                    : "Authentication failed. Check the user, password and authSource.";
         }
         if (Deployment.is(error, ErrorCode.COMMAND_NOT_FOUND)) {
             return "A server does not support online backup. It is MongoDB or an older release of Ostraka.";

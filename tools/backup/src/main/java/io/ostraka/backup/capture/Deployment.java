@@ -2,6 +2,7 @@ package io.ostraka.backup.capture;
 
 import com.mongodb.MongoConnectionPoolClearedException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoSocketException;
 import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.MongoClient;
@@ -166,7 +167,11 @@ final class Deployment {
         return ErrorCode.of(error.getCode()).equals(Optional.of(code));
     }
 
-    private static boolean isTransient(MongoException error) {
+    static boolean isTransient(MongoException error) {
+        // The driver wraps every error of a login, including that of a router without its config servers.
+        if (error instanceof MongoSecurityException && error.getCause() instanceof MongoException cause) {
+            return isTransient(cause);
+        }
         return error instanceof MongoSocketException
                 || error instanceof MongoTimeoutException
                 || error instanceof MongoConnectionPoolClearedException
