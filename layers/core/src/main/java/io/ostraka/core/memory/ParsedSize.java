@@ -10,6 +10,12 @@ import org.jspecify.annotations.NullMarked;
 /** Estimates the heap that BSON takes once it is decoded, parsed and planned, without decoding it. */
 @NullMarked
 public final class ParsedSize {
+    /** A binary mask of {@code $bitsAllSet} or a similar operator up to this size is parsed into the positions of its set bits. */
+    public static final int MAX_EXPANDED_MASK_BYTES = 1_024;
+
+    /** The length and subtype, and the second length of subtype 2. */
+    private static final int BINARY_HEADER_BYTES = 9;
+
     private static final long VALUE_BYTES = 48;
     private static final long FIELD_BYTES = 96;
     private static final long CONTAINER_BYTES = 128;
@@ -105,10 +111,11 @@ public final class ParsedSize {
                 };
     }
 
-    /** The binary mask of {@code $bitsAllSet} and similar operators is parsed into the positions of its set bits. */
     private static long maskPositions(RawCursor binary) {
         long positions = 0;
-        if (isOperator(binary) && binary.name().startsWith("$bits")) {
+        if (binary.valueSize() <= MAX_EXPANDED_MASK_BYTES + BINARY_HEADER_BYTES
+                && isOperator(binary)
+                && binary.name().startsWith("$bits")) {
             for (int i = 0; i < binary.valueSize(); i++) {
                 positions += Integer.bitCount(binary.array()[binary.valueOffset() + i] & 0xFF);
             }

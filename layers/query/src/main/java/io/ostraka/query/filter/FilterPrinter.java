@@ -58,7 +58,7 @@ public final class FilterPrinter {
             case ValueTest.Mod(var divisor, var remainder) ->
                 new BsonDocument("$mod", new BsonArray(List.of(new BsonInt64(divisor), new BsonInt64(remainder))));
             case ValueTest.Size(var count) -> new BsonDocument("$size", new BsonInt64(count));
-            case ValueTest.BitTest(var bits, var positions) ->
+            case ValueTest.BitTest(var bits, var positions, var largeMask) ->
                 new BsonDocument(
                         switch (bits) {
                             case ALL_SET -> "$bitsAllSet";
@@ -66,7 +66,10 @@ public final class FilterPrinter {
                             case ALL_CLEAR -> "$bitsAllClear";
                             case ANY_CLEAR -> "$bitsAnyClear";
                         },
-                        new BsonArray(positions.stream().map(BsonInt32::new).toList()));
+                        largeMask.isPresent()
+                                ? largeMask.get()
+                                : new BsonArray(
+                                        positions.stream().map(BsonInt32::new).toList()));
             case ValueTest.GeoWithin(var unused, var source) -> new BsonDocument("$geoWithin", source);
             case ValueTest.GeoIntersects(var unused, var source) -> new BsonDocument("$geoIntersects", source);
             case ValueTest.IsNear(var unused, var source) -> source;

@@ -4,7 +4,9 @@ import io.ostraka.query.geo.Area;
 import io.ostraka.query.geo.Geometry;
 import io.ostraka.query.geo.Near;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -56,8 +58,8 @@ public sealed interface ValueTest {
     /** {@code $size}. */
     record Size(long count) implements ValueTest {}
 
-    /** {@code $bitsAllSet} and its kin; positions count from the least bit. */
-    record BitTest(Bits bits, List<Integer> positions) implements ValueTest {
+    /** {@code $bitsAllSet} and its kin; positions count from the least bit. A large mask replaces them. */
+    record BitTest(Bits bits, List<Integer> positions, Optional<BsonBinary> largeMask) implements ValueTest {
         public BitTest {
             positions = List.copyOf(positions);
         }

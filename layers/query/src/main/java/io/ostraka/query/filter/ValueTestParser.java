@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REGEX_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_TWICE;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ValueTest.Bits;
 import io.ostraka.query.filter.ValueTest.Comparison;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.bson.BsonArray;
@@ -289,6 +291,9 @@ public final class ValueTestParser {
             }
         } else if (argument.isBinary()) {
             byte[] mask = argument.asBinary().getData();
+            if (mask.length > ParsedSize.MAX_EXPANDED_MASK_BYTES) {
+                return new ValueTest.BitTest(bits, List.of(), Optional.of(argument.asBinary()));
+            }
             for (int i = 0; i < mask.length * 8; i++) {
                 if ((mask[i / 8] >>> i % 8 & 1) == 1) {
                     positions.add(i);
@@ -308,7 +313,7 @@ public final class ValueTestParser {
         } else {
             throw BAD_VALUE.because("bit masks are a number, a binary or an array of positions");
         }
-        return new ValueTest.BitTest(bits, positions);
+        return new ValueTest.BitTest(bits, positions, Optional.empty());
     }
 
     private static ValueTest elemMatch(BsonValue argument, FilterContext within) {

@@ -10,6 +10,8 @@ import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Set;
 import org.bson.BsonInt64;
 import org.bson.BsonType;
@@ -168,6 +170,9 @@ final class ValueTests {
     }
 
     static CursorTest bits(ValueTest.BitTest test) {
+        if (test.largeMask().isPresent()) {
+            return largeMask(test.bits(), BitSet.valueOf(test.largeMask().get().getData()));
+        }
         return value -> {
             if (value == null) {
                 return false;
@@ -184,6 +189,37 @@ final class ValueTests {
             }
             long number = Values.toLong(value.value());
             return bitsHold(test, position -> (number >> Math.min(position, 63) & 1) == 1);
+        };
+    }
+
+    /** Takes time in proportion to the tested value, however large the mask is. */
+    private static CursorTest largeMask(ValueTest.Bits bits, BitSet mask) {
+        int total = mask.cardinality();
+        int signBits = total - mask.get(0, Long.SIZE).cardinality();
+        return value -> {
+            if (value == null) {
+                return false;
+            }
+            BitSet stored;
+            int matching = 0;
+            if (value.typeByte() == 0x05) {
+                int length = Math.min(Bytes.getInt(value.array(), value.valueOffset()), mask.size() / Byte.SIZE);
+                stored = BitSet.valueOf(ByteBuffer.wrap(value.array(), value.valueOffset() + 5, length));
+            } else if (value.isNumber() && Values.isWhole(value.value())) {
+                long number = Values.toLong(value.value());
+                stored = BitSet.valueOf(new long[] {number});
+                matching = number < 0 ? signBits : 0;
+            } else {
+                return false;
+            }
+            stored.and(mask);
+            matching += stored.cardinality();
+            return switch (bits) {
+                case ALL_SET -> matching == total;
+                case ANY_SET -> matching > 0;
+                case ALL_CLEAR -> matching == 0;
+                case ANY_CLEAR -> matching < total;
+            };
         };
     }
 

@@ -29,11 +29,21 @@ class AmplifiedValueTest extends SmallServersFixture {
     }
 
     @Test
-    void aBinaryMaskIsChargedBeforeParsing() throws IOException {
+    void smallBinaryMasksAreChargedBeforeParsing() throws IOException {
         assertReplyContains(
                 "Parsing the request needs",
-                "{find: 'values', filter: {a: {$bitsAnySet: {$binary: {subType: '00', base64: '" + "/".repeat(4_000_000)
-                        + "'}}}}}");
+                "{find: 'values', filter: {" + join(3_000, i -> "k" + i + ": {$bitsAnySet: " + mask(1_000) + "}")
+                        + "}}");
+    }
+
+    @Test
+    void aLargeBinaryMaskIsNotExpanded() throws IOException {
+        assertReplyContains("\"n\": 1", "{count: 'values', query: {k1: {$bitsAnySet: " + mask(4_000_000) + "}}}");
+        assertReplyContains("\"n\": 0", "{count: 'values', query: {k1: {$bitsAllSet: " + mask(4_000_000) + "}}}");
+    }
+
+    private static String mask(int base64Characters) {
+        return "{$binary: {subType: '00', base64: '" + "/".repeat(base64Characters) + "'}}";
     }
 
     @Test
