@@ -1,14 +1,22 @@
 package io.ostraka.query.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.query.collation.CombiningMarks;
 import java.text.Normalizer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LongStringsTest {
+    @Test
+    void aDistantLetterDecidesTheFormOfASigma() {
+        String text = "ΑΣ" + "1".repeat(300) + "Σ";
+        assertThat(LongStrings.toLowerCase(text)).isEqualTo(text.toLowerCase(Locale.ROOT));
+    }
+
     /** Stored text index keys were computed with the JDK's method. */
     @Test
     void lowerCaseMatchesTheJdk() {
@@ -38,5 +46,14 @@ class LongStringsTest {
             assertThat(CombiningMarks.compose(text.toString()))
                     .isEqualTo(Normalizer.normalize(text, Normalizer.Form.NFC));
         }
+    }
+
+    @Test
+    void onlyTheWordOfASigmaIsLimited() {
+        for (String text : List.of("ΑΣ" + "1".repeat(1_500) + "Α", "ΑΣ" + " 漢".repeat(100_000))) {
+            assertThat(LongStrings.toLowerCase(text)).isEqualTo(text.toLowerCase(Locale.ROOT));
+        }
+        assertThatThrownBy(() -> LongStrings.toLowerCase("ΑΣ" + "1".repeat(200_000)))
+                .hasMessageContaining("sigma");
     }
 }
