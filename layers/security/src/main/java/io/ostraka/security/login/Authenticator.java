@@ -117,11 +117,15 @@ public final class Authenticator {
         String mechanism = attempt.fields.requiredString("mechanism");
         Scram scram = Scram.named(mechanism)
                 .filter(_ -> parameters.isEnabled(mechanism))
-                .orElseThrow(Authenticator::unavailable);
+                .orElseThrow(() -> attempt.login.negotiationFailed ? negotiationFailure() : unavailable());
         attempt.mechanism = mechanism;
         ScramExchange exchange = new ScramExchange(scram, payload(attempt.fields));
         QualifiedName user = new QualifiedName(exchange.user(), attempt.fields.database());
-        BsonDocument credential = credential(find(attempt, user), mechanism);
+        Account account = find(attempt, user);
+        if (attempt.login.negotiationFailed && !account.credentials().containsKey(mechanism)) {
+            throw negotiationFailure();
+        }
+        BsonDocument credential = credential(account, mechanism);
         String challenge = exchange.challenge(credential);
         boolean skip = attempt.fields
                 .document("options")
@@ -251,7 +255,7 @@ public final class Authenticator {
             hello.string("saslSupportedMechs")
                     .map(name -> name.split("\\.", 2))
                     .filter(name -> name.length == 2)
-                    .flatMap(name -> directory.find(new QualifiedName(name[1], name[0]), operation))
+                    .flatMap(name -> findForNegotiation(new QualifiedName(name[1], name[0]), operation))
                     .ifPresent(account -> result.put(
                             "saslSupportedMechs",
                             new BsonArray(account.credentials().keySet().stream()
@@ -270,6 +274,23 @@ public final class Authenticator {
             LOG.debug("Speculative authentication failed: {}", error.getMessage());
         }
         return result.build();
+    }
+
+    private Optional<Account> findForNegotiation(QualifiedName user, Operation operation) {
+        Login login = Login.of(operation.client());
+        login.negotiationFailed = false;
+        try {
+            return directory.find(user, operation);
+        } catch (CommandException error) {
+            login.negotiationFailed = true;
+            throw error;
+        }
+    }
+
+    /** Returns a retryable error, because the driver chooses the right mechanism on its next connection. */
+    private static CommandException negotiationFailure() {
+        return ErrorCode.HOST_UNREACHABLE.because(
+                "Could not negotiate an authentication mechanism: the server that stores the users was unavailable. Connect again.");
     }
 
     private static BsonDocument credential(Account account, String mechanism) {

@@ -19,6 +19,10 @@ public final class Login {
 
     Optional<Conversation> conversation = Optional.empty();
     boolean expectsEmptyMessage;
+
+    /** Whether {@code hello} could not list the user's mechanisms, after which drivers assume SCRAM-SHA-1. */
+    boolean negotiationFailed;
+
     private final Connection connection;
     private AccountCache.@Nullable Entry entry;
     private @Nullable Account checked;

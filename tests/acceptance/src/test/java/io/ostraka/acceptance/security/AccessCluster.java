@@ -15,6 +15,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.SecuritySettings;
+import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -39,8 +40,10 @@ final class AccessCluster implements AutoCloseable {
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private final Deque<Runnable> shutdown = new ArrayDeque<>(List.of(resources::close));
     private final Path directory;
+    private final StartParameters parameters;
 
-    AccessCluster(Path directory) {
+    AccessCluster(Path directory, String... parameters) {
+        this.parameters = StartParameters.of(List.of(parameters));
         this.directory = directory;
         auditLog = directory.resolve("audit.json");
         member = start(MemberProcess.Kind.ALONE, "rs0").address();
@@ -111,7 +114,7 @@ final class AccessCluster implements AutoCloseable {
     }
 
     private ProcessSettings settings() {
-        return InProcess.settings(0, Optional.empty())
+        return InProcess.settings(0, Optional.empty(), parameters)
                 .withSecurity(SecuritySettings.withKey("sharedSecret").withAuditPath(auditLog));
     }
 

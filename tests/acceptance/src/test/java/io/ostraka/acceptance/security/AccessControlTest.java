@@ -7,6 +7,7 @@ import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoCredential;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.client.ClientSession;
@@ -43,7 +44,7 @@ class AccessControlTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = new AccessCluster(directory);
+        cluster = new AccessCluster(directory, "enableTestCommands=1");
         root = cluster.client(cluster.router, "root");
         run(root, "{shardCollection: 'd.open', key: {_id: 'hashed'}, $db: 'admin'}");
         for (String name : List.of("open", "secret")) {
@@ -93,6 +94,25 @@ class AccessControlTest {
                 .isFalse();
         assertThat(logsIn(MongoCredential.createCredential("a,b=c", "d", "new".toCharArray())))
                 .isTrue();
+    }
+
+    @Test
+    void aFailedMechanismNegotiationIsRetryable() {
+        run(root, "{createUser: 'modern', pwd: 'p', roles: [], mechanisms: ['SCRAM-SHA-256']}");
+        MongoCredential credential = MongoCredential.createCredential("modern", "d", "p".toCharArray());
+        run(
+                cluster.client(cluster.configServer, "root"),
+                "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['usersInfo'], errorCode: 50, failInternalCommands: true}, $db: 'admin'}");
+        try (MongoClient client = AccessCluster.connect(cluster.router, Optional.of(credential))) {
+            assertThatThrownBy(() -> run(client, "{ping: 1}"))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            MongoCommandException.class,
+                            error -> assertThat(error.getErrorCodeName()).isEqualTo("HostUnreachable"));
+            assertThat(code(client, "{ping: 1}")).isZero();
+        }
+        assertThat(logsIn(MongoCredential.createScramSha1Credential("modern", "d", "p".toCharArray())))
+                .isFalse();
     }
 
     @Test
