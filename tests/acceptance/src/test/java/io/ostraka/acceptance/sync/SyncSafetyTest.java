@@ -367,6 +367,9 @@ class SyncSafetyTest {
                 ClusterSettings.DEFAULT.withShards(1).withPort(Side.port(2)).withAuthentication("secret"))) {
             String root = "mongodb://root:secret@127.0.0.1:" + secured.port();
             String app = root.replace("root", "app");
+            assertThat(SyncProcess.start("", source.uri, app).exitsWith(1))
+                    .contains("Cannot log in as 'app' on database 'admin': Authentication failed.")
+                    .doesNotContain("secret");
             try (SyncProcess sync = SyncProcess.start("", source.uri, root)) {
                 sync.awaitFollowing();
             }

@@ -6,6 +6,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.MongoConnectionPoolClearedException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoInterruptedException;
+import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoSocketException;
 import com.mongodb.MongoTimeoutException;
 import java.util.Set;
@@ -81,6 +82,11 @@ public final class Failures {
     public static String describe(Throwable failure) {
         if (failure instanceof MongoInterruptedException) {
             return "A server stopped replying.";
+        }
+        if (failure instanceof MongoSecurityException login && login.getCause() != null) {
+            String user = login.getCredential().getUserName();
+            return "Cannot log in" + (user == null ? "" : " as '" + user + "'") + " on database '"
+                    + login.getCredential().getSource() + "': " + describe(login.getCause());
         }
         String message = failure instanceof MongoCommandException e
                 ? e.getErrorMessage() + " (" + e.getErrorCodeName() + ")"
