@@ -148,7 +148,8 @@ public final class RoleBasedAccess implements AccessControl {
     public void recordEffects(Operation operation, int result) {
         Client client = operation.client();
         List<Effect> effects = operation.writes().effects().all();
-        if (effects.stream().anyMatch(effect -> effect.type().equals(Effect.AUTH_MUTATION))) {
+        if (!USER_CHANGES.contains(operation.command())
+                && effects.stream().anyMatch(effect -> effect.type().equals(Effect.AUTH_MUTATION))) {
             accounts.invalidate();
         }
         Optional<User> user = client.ofCluster()
@@ -169,12 +170,18 @@ public final class RoleBasedAccess implements AccessControl {
 
     private RawDocument execute(
             String name, RawDocument body, Client client, BiFunction<RawDocument, Client, RawDocument> next) {
-        try {
+        if (!USER_CHANGES.contains(name)) {
             return next.apply(body, client);
-        } finally {
-            if (USER_CHANGES.contains(name)) {
+        }
+        try {
+            RawDocument reply = next.apply(body, client);
+            if (!name.equals("createUser") && !name.equals("createRole")) {
                 accounts.invalidate();
             }
+            return reply;
+        } finally {
+            // A failed change may have been applied, but must not lock every user out during a config server outage.
+            accounts.expire();
         }
     }
 

@@ -67,7 +67,8 @@ public final class Authenticator {
     }
 
     /** One login command, and what is known of it for the logs. */
-    private static final class Attempt {
+    private final class Attempt {
+        final long lookupSequence = accounts.nextSequence();
         final Fields fields;
         final Operation operation;
         final Login login;
@@ -220,7 +221,7 @@ public final class Authenticator {
             throw ErrorCode.UNAUTHORIZED.because(
                     "This connection is authenticated as another user. Log out or open a new connection.");
         }
-        attempt.login.logIn(accounts.entry(account), account.name());
+        attempt.login.logIn(accounts.entry(account, attempt.lookupSequence), account.name());
         audit.record("authenticate", client.as(attempt.login.user()), attempt.describe(), 0);
     }
 

@@ -34,6 +34,7 @@ import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,55 @@ class AccessControlTest {
         }
         assertThat(logsIn(MongoCredential.createScramSha1Credential("modern", "d", "p".toCharArray())))
                 .isFalse();
+    }
+
+    private static void whileUserCommandsFail(String fault, Runnable body) {
+        MongoClient config = cluster.client(cluster.configServer, "root");
+        run(
+                config,
+                format(
+                        "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['usersInfo', 'updateUser'], %s, failInternalCommands: true}, $db: 'admin'}",
+                        fault));
+        try {
+            body.run();
+        } finally {
+            run(config, "{configureFailPoint: 'failCommand', mode: 'off', $db: 'admin'}");
+        }
+    }
+
+    @Test
+    void openConnectionsSurviveAnOutageAfterALoginOrAFailedUserChange() {
+        MongoClient client = narrow("pooled");
+        run(client, "{find: 'open'}");
+        run(cluster.client(cluster.router, "pooled"), "{ping: 1}");
+        createUser(root, "unrelated", "[]");
+        whileUserCommandsFail("errorCode: 96", () -> {
+            assertThat(code(client, "{find: 'open'}")).isZero();
+            assertThat(code(root, "{updateUser: 'unrelated', roles: [], $db: 'admin'}"))
+                    .isEqualTo(96);
+            assertThat(code(client, "{find: 'open'}")).isZero();
+        });
+    }
+
+    @Test
+    void anAcknowledgedRevocationHoldsDuringAnOutage() {
+        MongoClient client = narrow("demoted");
+        run(client, "{find: 'open'}");
+        run(root, "{updateUser: 'demoted', roles: [], $db: 'admin'}");
+        whileUserCommandsFail(
+                "errorCode: 96",
+                () -> assertThat(code(client, "{find: 'open'}")).isEqualTo(96));
+    }
+
+    @Test
+    @Tag("long")
+    void aRevocationArrivesFromSlowConfigServers() {
+        MongoClient client = narrow("distant");
+        run(client, "{find: 'open'}");
+        run(cluster.client(cluster.otherRouter, "root"), "{dropUser: 'distant', $db: 'admin'}");
+        whileUserCommandsFail(
+                "blockConnection: true, blockTimeMS: 2500",
+                () -> Awaiting.await(() -> code(client, "{find: 'open'}") == 13));
     }
 
     @Test
