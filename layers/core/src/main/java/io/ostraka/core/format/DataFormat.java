@@ -18,6 +18,7 @@ public enum DataFormat {
     REVERSIBLE_RESHARDING(6),
     GLOBAL_INDEXES(6),
     COLOCATION(6),
+    UNICODE_TEXT_FOLDING(6),
     /** Shards confirm each DDL step with the config server primary. */
     FENCED_DDL(6),
     /** Secondaries can rely on every primary to write {@code config.departures}. */

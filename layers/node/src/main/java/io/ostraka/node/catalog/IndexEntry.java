@@ -30,6 +30,9 @@ public record IndexEntry(
     /** Where a stored text index names the version of its words. */
     private static final String WORDS = "words";
 
+    private static final String UNICODE_FOLDING = "unicodeFolding";
+    private static final String FOLDED_TEXT_RULES = Language.VERSION + "/" + Collation.VERSION;
+
     public enum State {
         /** Writers maintain it; entries of older documents are still missing. */
         BUILDING,
@@ -46,7 +49,7 @@ public record IndexEntry(
 
     private static String currentRules(IndexDefinition definition) {
         if (definition.method() instanceof AccessMethod.Text) {
-            return Language.VERSION;
+            return definition.hasUnicodeFolding() ? FOLDED_TEXT_RULES : Language.VERSION;
         }
         return definition.collation().isSimple() ? "" : Collation.VERSION;
     }
@@ -131,6 +134,9 @@ public record IndexEntry(
         } else if (!keyRules.isEmpty()) {
             stored.getDocument("spec").getDocument("collation").put("version", new BsonString(keyRules));
         }
+        if (definition.hasUnicodeFolding()) {
+            stored.put(UNICODE_FOLDING, BsonBoolean.TRUE);
+        }
         if (scanned > 0) {
             stored.put("scanned", new BsonInt64(scanned));
         }
@@ -144,7 +150,9 @@ public record IndexEntry(
                 : stored.getString(WORDS, new BsonString(""));
         return new IndexEntry(
                 (int) stored.getInt64("ident").getValue(),
-                IndexDefinition.parse(RawDocument.of(spec)).assignHash(HashVersion.read(stored)),
+                IndexDefinition.parse(RawDocument.of(spec))
+                        .assignHash(HashVersion.read(stored))
+                        .withUnicodeFolding(stored.containsKey(UNICODE_FOLDING)),
                 stored.getBoolean("ready").getValue() ? State.READY : State.BUILDING,
                 stored.getInt64("multikey").getValue(),
                 rules.getValue(),

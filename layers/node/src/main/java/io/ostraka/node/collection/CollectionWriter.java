@@ -122,7 +122,7 @@ public final class CollectionWriter {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(
                         term.nextIdent(),
-                        StoredFormat.assignHash(parts.views(), entry, index),
+                        StoredFormat.assignKeyRules(parts.views(), entry, index),
                         IndexEntry.State.READY,
                         0));
             }
@@ -506,7 +506,9 @@ public final class CollectionWriter {
         for (IndexDefinition wanted : definition.indexes()) {
             entry.index(wanted.name())
                     .filter(index -> canBecome(index.definition(), wanted)
-                            && !index.definition().equals(wanted))
+                            && !index.definition()
+                                    .withUnicodeFolding(wanted.hasUnicodeFolding())
+                                    .equals(wanted))
                     .map(index -> index.with(index.definition()
                             .withHidden(wanted.hidden())
                             .withExpireAfterSeconds(wanted.expireAfterSeconds())

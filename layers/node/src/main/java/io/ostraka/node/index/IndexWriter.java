@@ -178,7 +178,7 @@ public final class IndexWriter {
                 DefinitionLimit.check(parts.views().catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
-                        term.nextIdent(), StoredFormat.assignHash(parts.views(), entry, definition), state, 0);
+                        term.nextIdent(), StoredFormat.assignKeyRules(parts.views(), entry, definition), state, 0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -211,7 +211,10 @@ public final class IndexWriter {
             Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
         DefinitionLimit.check(views.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
-                term.nextIdent(), StoredFormat.assignHash(views, collection, definition), IndexEntry.State.READY, 0);
+                term.nextIdent(),
+                StoredFormat.assignKeyRules(views, collection, definition),
+                IndexEntry.State.READY,
+                0);
         changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));
         changes.command(
                 collection.namespace(),

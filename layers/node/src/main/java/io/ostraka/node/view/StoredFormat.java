@@ -31,8 +31,14 @@ public final class StoredFormat {
         return new BsonDocument("_id", ID).append("version", new BsonInt32(version));
     }
 
-    /** Assigns a new index the hash function that its collection already uses, or else the newest enabled one. */
-    public static IndexDefinition assignHash(Views views, CollectionEntry collection, IndexDefinition index) {
-        return index.assignHash(collection.hashVersion().orElseGet(() -> HashVersion.forFormat(read(views))));
+    /**
+     * Assigns a new index the newest enabled hash function and text folding. A collection keeps its hash function. A unique
+     * index keeps Latin folding, so that its documents do not become duplicates in a migration or restore.
+     */
+    public static IndexDefinition assignKeyRules(Views views, CollectionEntry collection, IndexDefinition index) {
+        int format = read(views);
+        return index.assignHash(collection.hashVersion().orElse(HashVersion.forFormat(format)))
+                .withUnicodeFolding(DataFormat.UNICODE_TEXT_FOLDING.isAllowedIn(format)
+                        && index.uniqueness() == IndexDefinition.Uniqueness.NONE);
     }
 }

@@ -214,7 +214,7 @@ final class AccessMethodParser {
         if (override.isEmpty() || override.startsWith("$") || override.contains(".")) {
             throw CANNOT_CREATE_INDEX.because("language_override is not valid: '%s'", override);
         }
-        return new AccessMethod.Text(new TextRules(weights, language, override));
+        return new AccessMethod.Text(new TextRules(weights, language, override, /* unicodeFolding= */ false));
     }
 
     private static int weight(String name, BsonValue weight) {

@@ -239,7 +239,30 @@ public record IndexDefinition(
                 && collation.equals(other.collation)
                 && expireAfterSeconds.equals(other.expireAfterSeconds)
                 && (partialFilter.equals(other.partialFilter) || partial().equals(other.partial()))
-                && method.equals(other.method);
+                && withUnicodeFolding(false).method.equals(other.withUnicodeFolding(false).method);
+    }
+
+    public boolean hasUnicodeFolding() {
+        return method instanceof AccessMethod.Text(var rules) && rules.unicodeFolding();
+    }
+
+    /** Sets how a text index folds its words. The catalog assigns this, and clients do not see it. */
+    public IndexDefinition withUnicodeFolding(boolean enabled) {
+        if (!(method instanceof AccessMethod.Text(var rules))) {
+            return this;
+        }
+        return new IndexDefinition(
+                name,
+                keyPattern,
+                fields,
+                uniqueness,
+                sparse,
+                hidden,
+                expireAfterSeconds,
+                partialFilter,
+                collation,
+                new AccessMethod.Text(rules.withUnicodeFolding(enabled)),
+                listedOptions);
     }
 
     /** The hash function of the hashed field, once the catalog has assigned one. */

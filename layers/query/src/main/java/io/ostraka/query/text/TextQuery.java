@@ -52,7 +52,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 new LinkedHashSet<>(),
                 new ArrayList<>(),
                 new ArrayList<>());
-        Words words = new Words(language(rules));
+        Words words = new Words(language(rules), rules);
         int at = 0;
         while (at < search.length()) {
             char next = search.charAt(at);
@@ -65,7 +65,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 int end = search.indexOf('"', start + 1);
                 String phrase = search.substring(start + 1, end < 0 ? search.length() : end);
                 if (!phrase.isBlank()) {
-                    (refused ? parts.refusedPhrases : parts.phrases).add(seen(phrase));
+                    (refused ? parts.refusedPhrases : parts.phrases).add(seen(phrase, rules));
                 }
                 if (!refused) {
                     add(words, phrase, parts);
@@ -99,9 +99,9 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
     }
 
     /** A text as phrases are looked for in it. */
-    private String seen(String text) {
+    private String seen(String text, TextRules rules) {
         String cased = caseSensitive ? text : LongStrings.toLowerCase(text);
-        return diacriticSensitive ? cased : Words.withoutMarks(cased);
+        return Words.fold(cased, care(), rules);
     }
 
     /** The stems by which documents that may match are found in an index. */
@@ -137,11 +137,11 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             boolean[] found = new boolean[1];
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
-                String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text);
+                String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text, rules);
                 phrasesLeft.removeIf(phrase -> hasPhrase(seen, phrase));
                 refused[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> hasPhrase(seen, phrase));
-                Words tokenizer =
-                        byLanguage.computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new);
+                Words tokenizer = byLanguage.computeIfAbsent(
+                        Language.of(language).orElse(Language.NONE), each -> new Words(each, rules));
                 if (!parts.refused.isEmpty()) {
                     tokenizer.forEachStemWithStopWords(
                             text, care(), stem -> refused[0] |= parts.refused.contains(stem));

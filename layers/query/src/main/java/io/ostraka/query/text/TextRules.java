@@ -14,8 +14,9 @@ import java.util.TreeMap;
  * @param weights of each path, from 1; {@code $**} is all strings
  * @param language of documents that name none
  * @param override the field in which a document, or one within it, names its language
+ * @param unicodeFolding whether case and diacritics are folded in every script, not only in Latin
  */
-public record TextRules(Map<String, Integer> weights, String language, String override) {
+public record TextRules(Map<String, Integer> weights, String language, String override, boolean unicodeFolding) {
     /** The weight of all strings, where there is one. */
     private static final String ALL = "$**";
 
@@ -28,6 +29,10 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
 
     public TextRules {
         weights = Collections.unmodifiableMap(new TreeMap<>(weights));
+    }
+
+    public TextRules withUnicodeFolding(boolean enabled) {
+        return new TextRules(weights, language, override, enabled);
     }
 
     /** Reads all strings of a document that count. */

@@ -34,11 +34,13 @@ public final class TextStems {
         rules.read(document, (text, _, name) -> {
             Language language = Language.of(name)
                     .orElseThrow(() -> TEXT_LANGUAGE_UNSUPPORTED.because("language override unsupported: %s", name));
-            byLanguage.computeIfAbsent(language, Words::new).forEachStem(text, Words.Care.NONE, stem -> {
-                if (stems.add(key(stem))) {
-                    memory.add(STEM_HEAP_BYTES);
-                }
-            });
+            byLanguage
+                    .computeIfAbsent(language, each -> new Words(each, rules))
+                    .forEachStem(text, Words.Care.NONE, stem -> {
+                        if (stems.add(key(stem))) {
+                            memory.add(STEM_HEAP_BYTES);
+                        }
+                    });
         });
         return stems;
     }
@@ -54,7 +56,7 @@ public final class TextStems {
         Map<String, Double> scores = new HashMap<>();
         rules.read(document, (text, weight, name) -> {
             TextScore score = new TextScore(stems);
-            new Words(Language.of(name).orElseThrow()).forEachStem(text, Words.Care.NONE, score::count);
+            new Words(Language.of(name).orElseThrow(), rules).forEachStem(text, Words.Care.NONE, score::count);
             score.addTo(scores, text, weight);
         });
         Set<String> keys = new LinkedHashSet<>();

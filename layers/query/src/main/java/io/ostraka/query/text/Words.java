@@ -3,6 +3,7 @@ package io.ostraka.query.text;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.collation.CombiningMarks;
+import io.ostraka.query.collation.UnicodeFolding;
 import io.ostraka.query.value.LongStrings;
 import io.ostraka.query.value.UninterruptibleCalls;
 import java.io.IOException;
@@ -37,11 +38,13 @@ final class Words {
     private static final Pattern RESIZED_IN_GERMAN = Pattern.compile("ß|[aou]e");
 
     private final Language language;
+    private final TextRules rules;
     private final CharArraySet stopWords;
     private final Optional<SnowballStemmer> stemmer;
     private long count;
 
-    Words(Language language) {
+    Words(Language language, TextRules rules) {
+        this.rules = rules;
         this.language = language;
         stopWords = language.stopWords();
         stemmer = language.stemmer();
@@ -91,7 +94,7 @@ final class Words {
         String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
         if (!skipped.contains(lower)) {
             String kept = stemmed(care.ofCase ? written : lower);
-            action.accept(care.ofMarks ? kept : withoutMarks(kept));
+            action.accept(fold(kept, care, rules));
         }
     }
 
@@ -124,8 +127,18 @@ final class Words {
         }
     }
 
-    /** A text whose letters have lost what is over and under them. */
-    static String withoutMarks(String text) {
+    /** Removes the differences that are not kept. Unless case is kept, the text must be in lower case. */
+    static String fold(String text, Care care, TextRules rules) {
+        String folded = care.ofMarks ? text : withoutMarks(text);
+        if (!rules.unicodeFolding()) {
+            return folded;
+        }
+        String plain = care.ofMarks ? folded : UnicodeFolding.removeDiacritics(folded);
+        return care.ofCase ? plain : UnicodeFolding.foldCase(plain);
+    }
+
+    /** Replaces Latin letters and punctuation with their ASCII equivalents. */
+    private static String withoutMarks(String text) {
         String composed = CombiningMarks.compose(text);
         char[] folded = new char[4 * composed.length()];
         int length = ASCIIFoldingFilter.foldToASCII(composed.toCharArray(), 0, folded, 0, composed.length());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.format.DataFormat;
@@ -20,6 +21,7 @@ import java.util.zip.ZipInputStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.types.MaxKey;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +125,25 @@ class StoredDataTest {
                                 .map(event -> event.getFullDocument().getInteger("n"))
                                 .toList())
                         .containsExactlyInAnyOrderElementsOf(all);
+            }
+        }
+    }
+
+    @Test
+    void aTextIndexKeepsTheFoldingOfItsFormat() throws IOException {
+        unzip("format5-members1.zip");
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
+        for (int run = 1; run <= 2; run++) {
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                for (String name : List.of("before", "after")) {
+                    MongoCollection<Document> words = client.getDatabase("old").getCollection(name);
+                    words.createIndex(new Document("t", "text"));
+                    words.insertOne(new Document("t", "οδός"));
+                    assertThat(words.countDocuments(Filters.text("οδός"))).isEqualTo(run);
+                    assertThat(words.countDocuments(Filters.text("ΟΔΟΣ"))).isEqualTo(name.equals("after") ? run : 0);
+                    new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+                }
             }
         }
     }
