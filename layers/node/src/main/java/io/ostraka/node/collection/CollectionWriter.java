@@ -289,8 +289,9 @@ public final class CollectionWriter {
         propose(locks, operation, changes -> {
             Optional<CollectionEntry> found = parts.views().catalog().find(from);
             parts.checkDdl(operation, from, found);
-            CollectionEntry source =
-                    found.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
+            CollectionEntry source = found.orElseThrow(() -> OutCollection.isOne(from)
+                    ? OutCollection.dropped(from)
+                    : NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
             source.checkIsCollection();
             source.checkNoIndexBuild("rename");
             Optional<CollectionEntry> target = parts.views().catalog().find(to);

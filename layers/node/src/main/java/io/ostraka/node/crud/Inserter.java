@@ -1,7 +1,6 @@
 package io.ostraka.node.crud;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -174,9 +173,7 @@ public final class Inserter {
         /** Refuses to recreate the temporary collection of an {@code $out}, which is dropped after a failover. */
         private static void checkImplicitCreate(Namespace namespace) {
             if (OutCollection.isOne(namespace)) {
-                throw NAMESPACE_NOT_FOUND.because(
-                        "The temporary collection %s was dropped by a failover or another command. Run the operation again.",
-                        namespace);
+                throw OutCollection.dropped(namespace);
             }
         }
 

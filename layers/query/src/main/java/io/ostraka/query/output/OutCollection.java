@@ -3,6 +3,8 @@ package io.ostraka.query.output;
 import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -34,6 +36,13 @@ public final class OutCollection {
     public static boolean isOne(Namespace namespace) {
         return namespace.collection().startsWith(PREFIX)
                 && NAME.matcher(namespace.collection()).matches();
+    }
+
+    /** Returns the error for a temporary collection that no longer exists. */
+    public static CommandException dropped(Namespace temporary) {
+        return ErrorCode.NAMESPACE_NOT_FOUND.because(
+                "The temporary collection %s was dropped by a failover or another command. Run the operation again.",
+                temporary);
     }
 
     /** Returns the {@code create} command for a new time series target. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
+import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
@@ -88,6 +89,9 @@ class KilledOutputTest {
             assertThatThrownBy(() -> database.getCollection(left).insertOne(new Document()))
                     .isInstanceOfSatisfying(
                             MongoException.class, e -> assertThat(e.getCode()).isEqualTo(26));
+            assertThatThrownBy(
+                            () -> database.getCollection(left).renameCollection(new MongoNamespace("killedOut.again")))
+                    .hasMessageContaining("Run the operation again");
             database.getCollection("things")
                     .aggregate(List.of(new Document("$out", "again")))
                     .toCollection();

@@ -203,6 +203,13 @@ class SecuredProcessesTest {
         PrintWriter writer = new PrintWriter(output);
         int code = LabCommand.run(List.of("--uri", "@" + uri, "--collection", "shop.orders"), writer, writer, false);
         assertThat(code).as(output.toString()).isZero();
+
+        Files.writeString(uri, Files.readString(uri).replace("mongodb://", "mongodb://unknown:secret@"));
+        assertThat(LabCommand.run(List.of("--uri", "@" + uri, "--collection", "shop.orders"), writer, writer, false))
+                .isNotZero();
+        assertThat(output.toString())
+                .contains("cannot log in: Authentication failed.")
+                .doesNotContain("secret");
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.ostraka.lab.cli;
 
 import com.mongodb.ConnectionString;
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.input.DatabaseSample;
@@ -253,6 +255,15 @@ final class InputOptions {
             product = source.product();
             liveShards = source.shards();
             return load.apply(source);
+        } catch (MongoSecurityException e) {
+            // The driver's own message names only the credential.
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new LabException(
+                    "cannot log in: "
+                            + (cause instanceof MongoCommandException reply
+                                    ? reply.getErrorMessage()
+                                    : cause.getMessage()),
+                    e);
         } catch (MongoException e) {
             throw new LabException(
                     "cannot read " + (collection == null ? name : collection) + ": " + e.getMessage(), e);
