@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,11 @@ final class SocketLink implements Link {
 
     /** The JDK writes no more than this at once. */
     private static final int WRITE_BYTES = 128 << 10;
+
+    /** Firewalls and NAT gateways can silently drop a connection after a few idle minutes. Linux probes after two hours by default. */
+    private static final int KEEPALIVE_IDLE_SECONDS = 120;
+
+    private static final int KEEPALIVE_INTERVAL_SECONDS = 10;
 
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
     private static final int RESPONSE_TO_OFFSET = 8;
@@ -70,9 +77,21 @@ final class SocketLink implements Link {
         this.clock = clock;
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
+        lower(socket, ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS);
+        lower(socket, ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_INTERVAL_SECONDS);
         in = socket.getInputStream();
         out = socket.getOutputStream();
         remote = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
+    }
+
+    private static void lower(Socket socket, SocketOption<Integer> option, int limit) {
+        try {
+            if (socket.getOption(option) > limit) {
+                socket.setOption(option, limit);
+            }
+        } catch (IOException | UnsupportedOperationException failed) {
+            LOG.debug("Cannot set {}; the system's value applies", option, failed);
+        }
     }
 
     /** Starts TLS on an outgoing link, if the mode asks for it. */
