@@ -37,14 +37,14 @@ class ClusterClientTest {
     /** A client whose next request has a connection for itself, if the name says so. Those are made in the background. */
     private static ClusterClient client(EchoServer echo, String which) {
         ClusterClient client = echo.client(transport(echo, which), EchoServer.KEY);
-        while (which.endsWith("alone") && !isAnsweredByReader(client, echo)) {
+        while (which.endsWith("alone") && !isAnsweredByReader(client, echo.address())) {
             Thread.onSpinWait();
         }
         return client;
     }
 
-    private static boolean isAnsweredByReader(ClusterClient client, EchoServer echo) {
-        return client.run(echo.address(), "db", EchoServer.bson("{echo: 1}"), EchoServer.operation(5000))
+    static boolean isAnsweredByReader(ClusterClient client, String address) {
+        return client.run(address, "db", EchoServer.bson("{echo: 1}"), EchoServer.operation(5000))
                 .get("thread")
                 .asString()
                 .getValue()
@@ -105,7 +105,7 @@ class ClusterClientTest {
         try (EchoServer echo = new EchoServer();
                 ClusterClient client = client(echo, "socket")) {
             for (int i = 0; i < 20; i++) {
-                assertThat(isAnsweredByReader(client, echo)).isFalse();
+                assertThat(isAnsweredByReader(client, echo.address())).isFalse();
             }
             assertThat(client.connections().values())
                     .extracting(ClusterClient.Connections::created)

@@ -68,7 +68,7 @@ public final class ClusterClient implements AutoCloseable {
     private static final int UNREJECTED_REPLY_BYTES = 2 << 20;
 
     /** Fits a socket's send buffer, so an unreachable process cannot delay the sender's other commands. */
-    private static final int NON_BLOCKING_SEND_BYTES = 8 << 10;
+    static final int NON_BLOCKING_SEND_BYTES = 8 << 10;
 
     private final WaitTimes waits;
     private final Parts parts;

@@ -31,6 +31,7 @@ import org.bson.BsonBinary;
  */
 final class ExclusiveConnection {
     private static final int UNCOPIED_DOCUMENT_BYTES = 64 << 10;
+    private static final String PEER_LOST = "the remote process has exited or is not responding";
 
     /** How often who waits looks whether his operation still lives. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -56,6 +57,7 @@ final class ExclusiveConnection {
     private final String address;
     private final Link link;
     private final PeerConnection beside;
+    private final TransferMonitor transfers;
     private final Clock clock;
     private final long silenceNanos;
     private byte[] nonce = new byte[0];
@@ -65,20 +67,23 @@ final class ExclusiveConnection {
 
     private boolean broken;
 
-    private ExclusiveConnection(String address, Link link, PeerConnection beside, ClusterClient.Parts parts) {
+    private ExclusiveConnection(
+            String address, Link link, PeerConnection beside, TransferMonitor transfers, ClusterClient.Parts parts) {
         this.address = address;
         this.link = link;
         this.beside = beside;
+        this.transfers = transfers;
         clock = parts.clock();
         silenceNanos = parts.limits().silence().toNanos();
     }
 
     /** Connects and shakes hands. @param beside the shared connection that tells whether the process is there */
-    static ExclusiveConnection connect(String address, ClusterClient.Parts parts, PeerConnection beside)
+    static ExclusiveConnection connect(
+            String address, ClusterClient.Parts parts, PeerConnection beside, TransferMonitor transfers)
             throws IOException {
         Duration within = parts.limits().connects();
         ExclusiveConnection connection =
-                new ExclusiveConnection(address, parts.transport().connect(address, within), beside, parts);
+                new ExclusiveConnection(address, parts.transport().connect(address, within), beside, transfers, parts);
         Deadline deadline = Deadline.in(parts.clock(), within.toMillis());
         try {
             connection.nonce = ClientHandshake.shakeHands(
@@ -116,7 +121,7 @@ final class ExclusiveConnection {
 
     /** Sends a request. Throws HostUnreachable if the connection breaks. */
     void send(RawDocument body, Map<String, List<RawDocument>> sequences) {
-        try {
+        try (var _ = transfers.watch(link, beside)) {
             waits = true;
             Message message = new Message(++ids, 0, 0, body, sequences);
             if (hasLargeDocuments(sequences)) {
@@ -174,17 +179,21 @@ final class ExclusiveConnection {
 
     private CommandException broken(IOException cause) {
         close();
-        return HOST_UNREACHABLE.because("the connection to %s failed: %s", address, cause.getMessage());
+        return HOST_UNREACHABLE.because(
+                "the connection to %s failed: %s", address, beside.isOpen() ? cause.getMessage() : PEER_LOST);
     }
 
     private void checkBeside() throws IOException {
         if (!beside.isOpen()) {
-            throw new IOException("the remote process has exited or is not responding");
+            throw new IOException(PEER_LOST);
         }
     }
 
     private RawDocument answer() throws IOException {
-        byte[] frame = link.receive();
+        byte[] frame;
+        try (var _ = transfers.watch(link, beside)) {
+            frame = link.receive();
+        }
         if (frame == null) {
             throw new IOException("the remote host closed the connection");
         }

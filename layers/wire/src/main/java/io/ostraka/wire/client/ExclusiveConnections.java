@@ -25,6 +25,7 @@ final class ExclusiveConnections {
 
     private final String address;
     private final ClusterClient.Parts parts;
+    private final TransferMonitor transfers;
     private final Deque<ExclusiveConnection> idle = new ConcurrentLinkedDeque<>();
     /** Those that stand or are being made. */
     private final AtomicInteger count = new AtomicInteger();
@@ -37,9 +38,10 @@ final class ExclusiveConnections {
     private long windowStart;
     private int windowRequests;
 
-    ExclusiveConnections(String address, ClusterClient.Parts parts) {
+    ExclusiveConnections(String address, ClusterClient.Parts parts, TransferMonitor transfers) {
         this.address = address;
         this.parts = parts;
+        this.transfers = transfers;
         triesFrom = parts.clock().nanos();
         windowStart = triesFrom;
     }
@@ -75,7 +77,7 @@ final class ExclusiveConnections {
 
     private void make(PeerConnection beside) {
         try {
-            ExclusiveConnection made = ExclusiveConnection.connect(address, parts, beside);
+            ExclusiveConnection made = ExclusiveConnection.connect(address, parts, beside, transfers);
             created.incrementAndGet();
             give(made);
         } catch (IOException | CommandException failed) {

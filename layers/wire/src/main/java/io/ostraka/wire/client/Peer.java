@@ -29,6 +29,7 @@ final class Peer {
     private final AtomicInteger turn = new AtomicInteger();
 
     private final WaitTimes waits;
+    private final TransferMonitor transfers;
     private final ExclusiveConnections exclusive;
 
     Peer(String address, ClusterClient.Parts parts, ReaderThreads readers, WaitTimes waits) {
@@ -36,7 +37,8 @@ final class Peer {
         this.address = address;
         this.parts = parts;
         this.readers = readers;
-        exclusive = new ExclusiveConnections(address, parts);
+        transfers = new TransferMonitor(parts, this::askForSignOfLife);
+        exclusive = new ExclusiveConnections(address, parts, transfers);
         for (int i = 0; i < parts.limits().connectionsPerPeer(); i++) {
             slots.add(new Slot());
         }
@@ -47,7 +49,12 @@ final class Peer {
         long began = parts.clock().nanos();
         PeerConnection connection = slot.connection(address, parts, readers, deadline);
         waits.waited(parts.clock().nanos() - began);
-        return connection.send(body, sequences);
+        if (sequences.isEmpty() && body.size() <= ClusterClient.NON_BLOCKING_SEND_BYTES) {
+            return connection.send(body, sequences);
+        }
+        try (var _ = transfers.watch(connection.link(), connection)) {
+            return connection.send(body, sequences);
+        }
     }
 
     /** Prefers the first idle slot, so that processes that seldom communicate need one connection. */
@@ -112,6 +119,7 @@ final class Peer {
         long millis = parts.limits().signOfLife().toMillis();
         RawDocument ping = new RawBuilder().put("ping", 1).put("$db", "admin").build();
         long before = progress();
+        long transferredBefore = transfers.progress();
         CompletableFuture<RawDocument> reply = new CompletableFuture<>();
         for (Slot slot : slots) {
             Thread.ofVirtual().name("ping " + address).start(() -> {
@@ -125,7 +133,9 @@ final class Peer {
             });
         }
         try {
-            if (!parts.clock().await(reply, TimeUnit.MILLISECONDS.toNanos(millis)) && progress() <= before) {
+            if (!parts.clock().await(reply, TimeUnit.MILLISECONDS.toNanos(millis))
+                    && progress() <= before
+                    && transfers.progress() <= transferredBefore) {
                 giveUp(millis);
             }
         } catch (InterruptedException stopping) {

@@ -101,6 +101,10 @@ final class PeerConnection {
         return link.remoteAddress().filter(host -> !host.isLoopbackAddress()).isPresent();
     }
 
+    Link link() {
+        return link;
+    }
+
     long progress() {
         return link.progress();
     }
