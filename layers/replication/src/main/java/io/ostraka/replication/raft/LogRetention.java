@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how much of the Raft log is kept behind a checkpoint. A follower that is syncing or catching up holds the log
@@ -18,6 +19,9 @@ import org.jspecify.annotations.NullMarked;
 final class LogRetention {
     /** A follower counts as reachable for this long after a reply, and as a follower for this long after a request. */
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(90);
+
+    /** A follower that replies but stores nothing for this long is stalled, as on a full disk or under fsyncLock. */
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     /** Ratis keeps about 100 bytes of heap per log entry; this limits them to a tenth of the heap. */
     private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 1_000;
@@ -31,7 +35,7 @@ final class LogRetention {
         UNREACHABLE
     }
 
-    private record Follower(State state, long matchIndex, long contactNanos) {}
+    private record Follower(State state, long matchIndex, long contactNanos, long progressNanos) {}
 
     private final Path group;
     private final RaftLimits limits;
@@ -48,12 +52,12 @@ final class LogRetention {
 
     /** Records that a follower accepted part of the checkpoint at {@code index}. */
     void syncing(String follower, long index) {
-        followers.put(follower, new Follower(State.SYNCING, index, clock.nanos()));
+        followers.compute(follower, (_, known) -> contacted(known, State.SYNCING, index));
     }
 
     /** Records that a follower's log ends at {@code index}. */
     void replicating(String follower, long index) {
-        followers.put(follower, new Follower(State.REPLICATING, index, clock.nanos()));
+        followers.compute(follower, (_, known) -> contacted(known, State.REPLICATING, index));
     }
 
     /** Records a failed request. Completed syncs are expensive to repeat, so they survive a short outage. */
@@ -62,10 +66,24 @@ final class LogRetention {
                 follower,
                 (_, known) -> known != null && known.state() == State.SYNCING && isRecent(known)
                         ? known
-                        : new Follower(State.UNREACHABLE, known == null ? index : known.matchIndex(), clock.nanos()));
+                        : contacted(known, State.UNREACHABLE, known == null ? index : known.matchIndex()));
     }
 
-    /** While disk space is low, unreachable followers hold only {@link #LOW_DISK_SEGMENTS}. */
+    private Follower contacted(@Nullable Follower known, State state, long index) {
+        long now = clock.nanos();
+        long progress =
+                known != null && known.state() == state && known.matchIndex() == index ? known.progressNanos() : now;
+        return new Follower(state, index, now, progress);
+    }
+
+    /** Holding the log for a stalled follower would keep the primary below its disk reserve, where it rejects writes. */
+    private State effectiveState(Follower follower) {
+        boolean stalled =
+                follower.state() == State.REPLICATING && clock.nanos() - follower.progressNanos() >= STALL_NANOS;
+        return stalled && diskLow ? State.UNREACHABLE : follower.state();
+    }
+
+    /** While disk space is low, unreachable and stalled followers hold only {@link #LOW_DISK_SEGMENTS}. */
     void setDiskLow(boolean low) {
         diskLow = low;
     }
@@ -108,7 +126,7 @@ final class LogRetention {
     private long oldestIndex(State state, long atMost) {
         followers.values().removeIf(follower -> !isRecent(follower));
         return followers.values().stream()
-                .filter(follower -> follower.state() == state)
+                .filter(follower -> effectiveState(follower) == state)
                 .mapToLong(Follower::matchIndex)
                 .reduce(atMost, Math::min);
     }

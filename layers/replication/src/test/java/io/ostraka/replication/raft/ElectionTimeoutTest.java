@@ -3,34 +3,9 @@ package io.ostraka.replication.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ElectionTimeoutTest {
-    private static final class ManualClock implements Clock {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
-    }
-
     private final Clock clock = new ManualClock();
     private final ElectionTimeout timeout = new ElectionTimeout(RaftTimes.DEFAULT, clock);
     private final LinkDelay link = new LinkDelay();
