@@ -91,6 +91,7 @@ final class EntryApplier extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        files.term().install(storage);
         checkpoints.init(storage);
         getLifeCycle().startAndTransition(this::begin, IOException.class);
     }

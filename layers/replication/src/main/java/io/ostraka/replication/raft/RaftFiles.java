@@ -30,6 +30,7 @@ public final class RaftFiles {
     private final Path group;
     private final ReplicatedState state;
     private final LogRetention retention;
+    private final TermFile term;
     private final ApplyBacklog backlog = new ApplyBacklog();
     private volatile boolean locked;
     private int writers;
@@ -45,6 +46,11 @@ public final class RaftFiles {
         this.group = group;
         this.state = state;
         this.retention = retention;
+        term = new TermFile(group);
+    }
+
+    TermFile term() {
+        return term;
     }
 
     /** A locked member stores no entries, votes or checkpoints. See {@link RaftGroup#isIdle} for those in progress. */

@@ -186,6 +186,7 @@ final class RaftRequestHandler {
         if (!writable || !context.files().accepts(request.getEntriesList(), applied, committed)) {
             return decline(request);
         }
+        context.files().term().flush();
         AppendEntriesReplyProto reply = store(request);
         demotion.update(division);
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
@@ -265,6 +266,7 @@ final class RaftRequestHandler {
             context.incoming().chunkRejected(request.getSnapshotChunk());
             throw new IOException("The disk of this member is full");
         }
+        context.files().term().flush();
         InstallSnapshotReplyProto reply;
         synchronized (logOrder) {
             synchronized (installing) {

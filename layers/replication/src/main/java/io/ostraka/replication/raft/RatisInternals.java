@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -14,6 +15,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,18 @@ final class RatisInternals {
             ((AtomicBoolean) Objects.requireNonNull(RaftControl.read(division, "firstElectionSinceStartup"))).set(true);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("This version of Ratis times elections in another way", e);
+        }
+    }
+
+    /** Replaces the writer of the term and vote. */
+    @SuppressWarnings("unchecked") // Ratis uses the value only through its interface.
+    static void useMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
+        try {
+            Object holder = Objects.requireNonNull(RaftControl.read(storage, "metaFile"));
+            ((AtomicReference<RaftStorageMetadataFile>) Objects.requireNonNull(RaftControl.read(holder, "ref")))
+                    .set(file);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis stores its term in another way", e);
         }
     }
 

@@ -564,6 +564,31 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
+    void aFailedWriteKeepsTheStoredTermAndIsRetried() throws Exception {
+        List<Node> all = List.of(new Node(1), new Node(2), new Node(3));
+        for (Node node : all) {
+            node.create(all.stream().map(Node::member).toList());
+        }
+        Node old = leader(all);
+        write(old, "one");
+        Node full = all.get((all.indexOf(old) + 1) % all.size());
+        Path meta = file(full, "raft-meta");
+        until(() -> full.state.applied().equals(old.state.applied()));
+        String before = Files.readString(meta);
+        Path obstacle = Files.createDirectory(meta.resolveSibling("raft-meta.new"));
+        full.group.freeze(600_000);
+        old.stop();
+        old.reopen();
+        Node next = leader(all);
+        write(next, "two");
+        assertThat(meta).hasContent(before);
+        Files.delete(obstacle);
+        until(() -> full.state.applied().equals(next.state.applied()));
+        assertThat(leaderTerm(Files.readString(meta))).isGreaterThan(leaderTerm(before));
+    }
+
+    @Test
     void aTermOlderThanTheDataIsRejected() throws Exception {
         Node only = new Node(1);
         only.create(List.of(only.member()));

@@ -1,0 +1,50 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.file.Durable;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Writes the term and vote to {@code raft-meta}, in Ratis's format. On a full disk, Ratis's own writer replaces the file with
+ * an empty one, and does not retry although it has entered the term. Thread-safe.
+ */
+@NullMarked
+final class TermFile implements RaftStorageMetadataFile {
+    private final Path file;
+    private RaftStorageMetadata latest = RaftStorageMetadata.getDefault();
+    private boolean unsaved;
+
+    TermFile(Path group) {
+        file = group.resolve("current").resolve("raft-meta");
+    }
+
+    /** Takes over from Ratis's writer, before the member starts. */
+    synchronized void install(RaftStorage storage) throws IOException {
+        latest = storage.getMetadataFile().getMetadata();
+        RatisInternals.useMetadataFile(storage, this);
+    }
+
+    @Override
+    public synchronized RaftStorageMetadata getMetadata() {
+        return latest;
+    }
+
+    @Override
+    public synchronized void persist(RaftStorageMetadata metadata) throws IOException {
+        unsaved |= !metadata.equals(latest);
+        latest = metadata;
+        flush();
+    }
+
+    /** Retries a failed write. The term must be durable before the member stores data of that term. */
+    synchronized void flush() throws IOException {
+        if (unsaved) {
+            Durable.replace(file, "term=" + latest.getTerm() + "\nvotedFor=" + latest.getVotedFor() + "\n");
+            unsaved = false;
+        }
+    }
+}
