@@ -219,8 +219,11 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
 
             after = after.withExpireAfterSeconds(change.expireAfterSeconds());
         }
-        // Parsing rejects options that this index type cannot have, before they reach the log.
-        return IndexDefinition.parse(guarded(after, change).toDocument()).withName(before.name());
+        after = guarded(after, change);
+        // Parsing rejects options that this index type cannot have. Its result lacks the hash function and text
+        // folding.
+        var _ = IndexDefinition.parse(after.toDocument());
+        return after;
     }
 
     private static IndexDefinition guarded(IndexDefinition before, CollModRequest.Index change) {
