@@ -6,7 +6,8 @@
  * of it. A {@link io.ostraka.node.catalog.CatalogChange} makes the next Catalog.
  *
  * <p><b>Always.</b> All of it is immutable; a View carries the Catalog of its moment. Changes are small and merge: two
- * that concern different things of one collection may be evaluated side by side. Idents are never used twice.
+ * that concern different things of one collection may be evaluated side by side. A committed ident is never
+ * reused. An uncommitted one, as from an aborted transaction, can be reused in a later term, so caches must not rely on it alone.
  *
  * <p><b>Not here.</b> The cluster's placement (ClusterCatalog, on the config servers), and who may change what.
  *

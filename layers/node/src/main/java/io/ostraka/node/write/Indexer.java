@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
@@ -13,8 +14,10 @@ import java.util.Set;
 
 /** Makes the keys of documents, with indexes compiled once. Safe for many threads. */
 public final class Indexer {
+    private record Compiled(IndexDefinition definition, IndexKeys keys) {}
+
     private final RunContext context;
-    private final CompiledDefinitions<IndexKeys> compiled = new CompiledDefinitions<>();
+    private final CompiledDefinitions<Compiled> compiled = new CompiledDefinitions<>();
 
     /** @param context for partial indexes, whose filters read no clock */
     public Indexer(RunContext context) {
@@ -48,12 +51,15 @@ public final class Indexer {
         return new DocumentKeys(index, each, keys.multikey());
     }
 
-    /** An index compiled. An ident's keys never change, so they are kept by it. */
+    /** Returns an index's key generator. A later primary can reuse the ident of an index that was never committed. */
+    @SuppressWarnings("ReferenceEquality") // Equal definitions can differ in their hash function.
     public IndexKeys compiled(IndexEntry index) {
-        IndexKeys known = compiled.get(index.ident());
-        return known != null
-                ? known
-                : compiled.put(
-                        index.ident(), index.definition().toDocument(), IndexKeys.of(index.definition(), context));
+        IndexDefinition definition = index.definition();
+        Compiled known = compiled.get(index.ident());
+        if (known != null && known.definition() == definition) {
+            return known.keys();
+        }
+        Compiled fresh = new Compiled(definition, IndexKeys.of(definition, context));
+        return compiled.put(index.ident(), definition.toDocument(), fresh).keys();
     }
 }

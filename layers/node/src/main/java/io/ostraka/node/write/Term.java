@@ -79,7 +79,7 @@ public final class Term {
         return unsortedSeries;
     }
 
-    /** A number no collection or index has ever had. */
+    /** Returns an ident that was neither committed nor assigned in this term. */
     public int nextIdent() {
         return lastIdent.incrementAndGet();
     }
