@@ -10,6 +10,7 @@ import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,6 +20,9 @@ import java.util.Optional;
 public final class Tail {
     private final ReadableCollection collection;
     private Optional<RecordId> last = Optional.empty();
+
+    /** Identifies the last document, because a new primary reuses the record IDs of deleted newest documents. */
+    private int lastIdHash;
 
     /** @param collection as it was when the tail was opened */
     public Tail(ReadableCollection collection) {
@@ -59,13 +63,25 @@ public final class Tail {
         if (last.isEmpty()) {
             view.scanned(now, true);
         }
-        last.filter(id -> !source.isThere(id)).ifPresent(id -> {
-            throw CAPPED_POSITION_LOST.because(
-                    "CollectionScan died due to position in capped collection being deleted. Last seen record id:"
-                            + " RecordId(%s)",
-                    id);
-        });
+        boolean stored = source instanceof CollectionSource;
+        last.filter(id -> !(stored ? hasLastDocument(view, now, id) : source.isThere(id)))
+                .ifPresent(id -> {
+                    throw CAPPED_POSITION_LOST.because(
+                            "CollectionScan died due to position in capped collection being deleted. Last seen record id:"
+                                    + " RecordId(%s)",
+                            id);
+                });
         return new Behind(source);
+    }
+
+    private boolean hasLastDocument(View view, ReadableCollection now, RecordId id) {
+        return view.document(now, id)
+                .filter(document -> idHash(document) == lastIdHash)
+                .isPresent();
+    }
+
+    private static int idHash(RawDocument document) {
+        return Objects.hashCode(document.get("_id"));
     }
 
     private final class Behind implements Source {
@@ -84,6 +100,7 @@ public final class Tail {
                     Stored next = records.next();
                     if (next != null) {
                         last = Optional.of(next.id());
+                        lastIdHash = source instanceof CollectionSource ? idHash(next.document()) : 0;
                     }
                     return next;
                 }
