@@ -89,6 +89,7 @@ public final class ReplicaSet {
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
     private final long openedNanos;
+    private volatile Optional<String> initiatedHost = Optional.empty();
     private volatile long electedAt;
     private volatile AtomicWrite write;
 
@@ -163,6 +164,12 @@ public final class ReplicaSet {
     void startAlone() {
         maintained.set(0); // A primary could not leave maintenance mode.
         group.become(openAlone(parts));
+    }
+
+    /** Starts alone and reports {@code host} even before the configuration is stored, because clients switch to the reported address. */
+    void startAloneAs(String host) {
+        initiatedHost = Optional.of(host);
+        startAlone();
     }
 
     private static ReplicaGroup openAlone(Parts parts) {
@@ -267,7 +274,9 @@ public final class ReplicaSet {
         Optional<SetConfig> stored = known().map(KnownSet::config);
         if (stored.isEmpty() && group.isAlone()) {
             return Optional.of(SetConfig.alone(
-                            parts.name(), parts.address().get(), parts.views().term())
+                            parts.name(),
+                            initiatedHost.orElseGet(parts.address()),
+                            parts.views().term())
                     .withSetId(SetConfig.setIdOf(parts.self())));
         }
         return stored;

@@ -72,7 +72,7 @@ public final class SetChanges {
                             set.parts().name()));
             askForPromises(wanted, operation);
             if (!begun && config.members().size() == 1) {
-                set.startAlone();
+                set.startAloneAs(self.host());
             } else if (!begun) {
                 set.group()
                         .become(RaftGroup.create(

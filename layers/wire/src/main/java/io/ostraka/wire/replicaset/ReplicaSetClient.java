@@ -15,6 +15,7 @@ import io.ostraka.wire.client.StartedCommand;
 import io.ostraka.wire.transport.HostAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,10 @@ public final class ReplicaSetClient {
     private volatile List<String> hosts;
     private volatile String primary;
     private volatile String name;
+
+    /** The address that reported {@link #hosts}. It can be the only reachable one until an operator corrects them. */
+    private volatile String discoveredThrough;
+
     private volatile ReplicaSetTopology topology = ReplicaSetTopology.UNKNOWN;
 
     /** Creates a client for {@code name/host:port,host:port}. Without a name, the first member that replies supplies it. */
@@ -54,6 +59,7 @@ public final class ReplicaSetClient {
         this.connectionString = connectionString;
         hosts = hostsOf(connectionString);
         primary = hosts.getFirst();
+        discoveredThrough = primary;
         name = connectionString.substring(0, Math.max(0, connectionString.indexOf('/')));
         this.client = name.isEmpty() ? client : client.restrictedTo(name);
     }
@@ -343,13 +349,16 @@ public final class ReplicaSetClient {
 
     /** Refreshes the member list and the primary from the first member that replies. */
     public void discover(Operation operation) {
-        for (String member : primaryFirst()) {
+        Set<String> addresses = new LinkedHashSet<>(primaryFirst());
+        addresses.add(discoveredThrough);
+        for (String member : addresses) {
             BsonDocument reply = ReplicaSetTopology.hello(client, member, DISCOVERY_TIMEOUT_MILLIS, operation);
             List<String> members = membersIn(reply);
             String setName = reply.getString("setName", new BsonString("")).getValue();
             if (!members.isEmpty() && (name.isEmpty() || name.equals(setName))) {
                 name = setName;
                 hosts = members;
+                discoveredThrough = member;
                 primary = reply.getString("primary", new BsonString(members.getFirst()))
                         .getValue();
                 return;
