@@ -7,11 +7,14 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,6 +64,28 @@ class StalledTransferTest {
         }
     }
 
+    @Test
+    void heartbeatsBypassLargeRequestsOnAllSharedConnections() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                EchoServer echo = new EchoServer();
+                ClusterClient client = echo.client(echo.sockets, EchoServer.KEY);
+                Proxy proxy = new Proxy(echo.port, true, false)) {
+            List<Future<RawDocument>> replies = new ArrayList<>();
+            for (int i = 0; i < ClientLimits.DEFAULT.connectionsPerPeer(); i++) {
+                replies.add(threads.submit(() -> echoLarge(client, proxy, false)));
+                assertThat(proxy.stalledConnections.tryAcquire(30, TimeUnit.SECONDS))
+                        .isTrue();
+            }
+            proxy.messagesDuringStall.drainPermits();
+            assertThat(proxy.messagesDuringStall.tryAcquire(16, 60, TimeUnit.SECONDS))
+                    .isTrue();
+            proxy.resumed.complete(true);
+            for (Future<RawDocument> reply : replies) {
+                assertThat(reply.get(30, TimeUnit.SECONDS).size()).isGreaterThan(LARGE.size());
+            }
+        }
+    }
+
     private static RawDocument echoLarge(ClusterClient client, Proxy proxy, boolean exclusive) {
         String address = "127.0.0.1:" + proxy.listener.getLocalPort();
         while (exclusive && !ClusterClientTest.isAnsweredByReader(client, address)) {
@@ -68,11 +94,12 @@ class StalledTransferTest {
         return client.run(address, "db", LARGE, EchoServer.operation(120_000));
     }
 
-    /** Stalls one connection, or all of them, once a large message has started in the given direction. */
+    /** Stalls a connection, or all of them, once a large message has started on it in the given direction. */
     private static final class Proxy implements AutoCloseable {
         final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         final Semaphore messagesDuringStall = new Semaphore(0);
+        final Semaphore stalledConnections = new Semaphore(0);
         private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
         private final boolean stallsAll;
         private volatile boolean stalled;
@@ -105,8 +132,10 @@ class StalledTransferTest {
                     to.getOutputStream().write(buffer, 0, read);
                     if (stalled) {
                         messagesDuringStall.release();
-                    } else if (stalls && read == buffer.length) {
+                    }
+                    if (stalls && read == buffer.length) {
                         stalled = true;
+                        stalledConnections.release();
                         var _ = resumed.join();
                     }
                 }

@@ -18,13 +18,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /** The connections to one process. */
 final class Peer {
+    /** Behind smaller requests, replies arrive often enough to show progress on a slow link. */
+    private static final int LARGE_REQUEST_BYTES = 64 << 10;
+
     private final String address;
     private final ClusterClient.Parts parts;
     private final ReaderThreads readers;
     private final List<Slot> slots = new ArrayList<>();
+
+    /** Carries only heartbeats. Megabytes can wait in the other sockets' send buffers, where their progress is invisible. */
+    private final Slot heartbeats = new Slot();
+
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -52,9 +60,38 @@ final class Peer {
         if (sequences.isEmpty() && body.size() <= ClusterClient.NON_BLOCKING_SEND_BYTES) {
             return connection.send(body, sequences);
         }
+        if (heartbeats.standing().isEmpty()
+                && connection.link().remoteAddress().isPresent()
+                && isLarge(body, sequences)) {
+            connectForHeartbeats();
+        }
         try (var _ = transfers.watch(connection.link(), connection)) {
             return connection.send(body, sequences);
         }
+    }
+
+    private static boolean isLarge(RawDocument body, Map<String, List<RawDocument>> sequences) {
+        long bytes = body.size();
+        for (List<RawDocument> sequence : sequences.values()) {
+            for (RawDocument document : sequence) {
+                bytes += document.size();
+            }
+        }
+        return bytes > LARGE_REQUEST_BYTES;
+    }
+
+    /** Connects in advance, because a handshake on a congested link can take longer than a heartbeat may. */
+    private void connectForHeartbeats() {
+        Thread.ofVirtual().name("connects to " + address).start(() -> {
+            try {
+                var _ = heartbeats.connection(address, parts, readers, Deadline.never(parts.clock()));
+            } catch (CommandException unreachable) { // The next large request tries again.
+            }
+        });
+    }
+
+    private List<Slot> allSlots() {
+        return Stream.concat(slots.stream(), Stream.of(heartbeats)).toList();
     }
 
     /** Prefers the first idle slot, so that processes that seldom communicate need one connection. */
@@ -121,7 +158,7 @@ final class Peer {
         long before = progress();
         long transferredBefore = transfers.progress();
         CompletableFuture<RawDocument> reply = new CompletableFuture<>();
-        for (Slot slot : slots) {
+        for (Slot slot : heartbeats.standing().isPresent() || heartbeats.connecting.isLocked() ? allSlots() : slots) {
             Thread.ofVirtual().name("ping " + address).start(() -> {
                 try {
                     var _ = slot.connection(address, parts, readers, Deadline.in(parts.clock(), millis))
@@ -151,15 +188,15 @@ final class Peer {
     }
 
     private void giveUp(long millis) {
-        slots.forEach(slot -> slot.giveUp("heartbeat timed out after " + millis + " ms"));
+        allSlots().forEach(slot -> slot.giveUp("heartbeat timed out after " + millis + " ms"));
     }
 
     ClusterClient.Connections connections() {
-        return slots.stream().map(Slot::shown).reduce(exclusive.shown(), ClusterClient.Connections::plus);
+        return allSlots().stream().map(Slot::shown).reduce(exclusive.shown(), ClusterClient.Connections::plus);
     }
 
     void close() {
-        slots.forEach(Slot::close);
+        allSlots().forEach(Slot::close);
         exclusive.close();
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonType;
 
@@ -49,6 +50,7 @@ final class PeerConnection {
     private final Link link;
     private final Map<Integer, CompletableFuture<RawDocument>> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger ids = new AtomicInteger();
+    private final AtomicLong replies = new AtomicLong();
     private final ReentrantLock sending = new ReentrantLock();
     private volatile boolean open = true;
 
@@ -105,8 +107,9 @@ final class PeerConnection {
         return link;
     }
 
+    /** Returns a count that rises with each reply and with each part of a large message. */
     long progress() {
-        return link.progress();
+        return link.progress() + replies.get();
     }
 
     boolean isOpen() {
@@ -215,6 +218,7 @@ final class PeerConnection {
     private boolean readNext() throws IOException {
         byte[] frame = link.receive();
         if (frame != null) {
+            replies.incrementAndGet();
             take(FrameDecoder.decode(frame));
         }
         return frame != null;
