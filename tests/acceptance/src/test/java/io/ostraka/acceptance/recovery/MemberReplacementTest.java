@@ -182,8 +182,10 @@ class MemberReplacementTest {
         List<Node> nodes = start(3);
         nodes.reversed().forEach(Node::close);
         Node copy = members.start(LocalMembers.copy(nodes.getFirst().directory(), root.resolve("copy")));
-        nodes.subList(1, 3).forEach(members::restart);
+        // Together, the other two could elect an interim leader first, which cannot reach the copy.
+        members.restart(nodes.get(1));
         ReplicaSets.awaitPrimary(copy.client());
+        members.restart(nodes.get(2));
         data(copy.client()).insertMany(documents(100, 110, 10));
 
         Node original = members.restart(nodes.getFirst());
