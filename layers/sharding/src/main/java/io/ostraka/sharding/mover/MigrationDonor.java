@@ -24,6 +24,7 @@ import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
@@ -261,7 +262,7 @@ final class MigrationDonor {
     private Optional<String> copyUntilDrained() {
         int attempts = 0;
         try {
-            startRecipient();
+            var _ = startRecipient();
             steps.at(MoveSteps.Step.CLONE);
             while (true) {
                 awaitCaughtUp();
@@ -303,7 +304,8 @@ final class MigrationDonor {
         }
     }
 
-    private void startRecipient() {
+    /** Starts the recipient unless it is running. The reply can wait behind large messages, so there is no deadline. */
+    private ReceiveReply startRecipient() {
         long t0 = stored().orElseThrow().getInt64("t0").getValue();
         ReceiveRequest request;
         try (View view = parts.views().open()) {
@@ -320,7 +322,8 @@ final class MigrationDonor {
                     sent.getArray("indexes"),
                     planned(entry).key());
         }
-        callRecipient(request.toBson());
+        return ReceiveReply.parse(callRecipient(
+                request.toBson(), parts.operation(ReceiveRequest.NAME).unhurried()));
     }
 
     /** What the recipient makes its part of the collection from. */
@@ -361,14 +364,10 @@ final class MigrationDonor {
         }
     }
 
-    private void callRecipient(BsonDocument command) {
-        RawDocument unused = new ReplicaSetClient(parts.client(), String.join(",", recipients))
-                .run(
-                        "admin",
-                        RawDocument.of(command),
-                        Map.of(),
-                        RetryPolicy.INTERNAL,
-                        parts.operation(command.getFirstKey()));
+    private BsonDocument callRecipient(BsonDocument command, Operation operation) {
+        return new ReplicaSetClient(parts.client(), String.join(",", recipients))
+                .run("admin", RawDocument.of(command), Map.of(), RetryPolicy.INTERNAL, operation)
+                .toBson();
     }
 
     private void awaitCaughtUp() {
@@ -376,15 +375,14 @@ final class MigrationDonor {
         while (!pull.isCaughtUp()) {
             long heard = pull.heardNanos();
             awaitPull(pull::isCaughtUp, parts.limits().silenceMillis());
-            if (pull.isCaughtUp() || heard != pull.heardNanos()) {
+            if (pull.isCaughtUp()
+                    || heard != pull.heardNanos()
+                    || startRecipient().reachesDonor()) {
                 restarts = 0;
-            } else {
-                if (++restarts > MAX_SILENT_RESTARTS) {
-                    throw ErrorCode.OPERATION_FAILED.because(
-                            "Shard '%s' accepted the migration but is not requesting data. Check that it can reach %s.",
-                            plan.to(), self);
-                }
-                startRecipient();
+            } else if (++restarts > MAX_SILENT_RESTARTS) {
+                throw ErrorCode.OPERATION_FAILED.because(
+                        "Shard '%s' accepted the migration but is not requesting data. Check that it can reach %s.",
+                        plan.to(), self);
             }
         }
     }
@@ -526,7 +524,7 @@ final class MigrationDonor {
         if (decision == MovePlan.Decision.ABORTED) {
             return abort("the config servers recorded an abort");
         }
-        callRecipient(new ReceivedRequest(plan).toBson());
+        var _ = callRecipient(new ReceivedRequest(plan).toBson(), parts.operation(ReceivedRequest.NAME));
         parts.refresher().refresh(plan.namespace(), parts.operation("moveRange"));
         forget();
         steps.at(MoveSteps.Step.CLEAN);

@@ -78,6 +78,7 @@ final class MigrationRecipient extends CopyStream {
 
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
     private int batchesSinceStored;
+    private volatile boolean reachesDonor;
 
     /** When everything was here, or -1. */
     private volatile long drainedNanos = -1;
@@ -235,7 +236,19 @@ final class MigrationRecipient extends CopyStream {
 
     @Override
     protected RawDocument call(BsonDocument command, Operation operation) {
-        return parts.call(request.donor, command, operation);
+        try {
+            RawDocument reply = parts.call(request.donor, command, operation);
+            reachesDonor = true;
+            return reply;
+        } catch (CommandException error) {
+            reachesDonor = false;
+            throw error;
+        }
+    }
+
+    /** Returns whether the last completed request to the donor succeeded. */
+    boolean reachesDonor() {
+        return reachesDonor;
     }
 
     @Override
@@ -305,7 +318,7 @@ final class MigrationRecipient extends CopyStream {
                         changes,
                         inFlight.stream().map(InFlight::batch).toList(),
                         () -> settleAllBut(queued),
-                        parts.operation("receive"));
+                        parts.batchWrite());
         batch.ifPresent(each -> inFlight.addLast(new InFlight(each, next)));
         return batch.isPresent();
     }
@@ -339,7 +352,7 @@ final class MigrationRecipient extends CopyStream {
                             target(),
                             remaining,
                             List.of(new MigrationWriter.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
-                            parts.operation("receive"));
+                            parts.batchWrite());
             remaining = remaining.subList(written.changes(), remaining.size());
             applied(written.grown(), remaining.isEmpty() ? next : row);
         } while (!remaining.isEmpty());

@@ -3,7 +3,7 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.check.Check;
 
 /**
- * Limits of one move. Every wait in it is bounded by a line here.
+ * Limits of one move.
  *
  * @param pageBytes documents in one page, about
  * @param busyPageBytes the same while clients are served: what one page keeps a processor from, a few milliseconds
@@ -13,7 +13,7 @@ import io.ostraka.core.check.Check;
  * @param blockedMillis how long writers may be blocked before the move goes back to following
  * @param silenceMillis how long the donor waits for the recipient before it asks what it does
  * @param abandonedMillis how long a receipt nobody works on stays before the recipient asks how the move was decided
- * @param callMillis within which one command between the two must be answered
+ * @param callMillis the timeout of a command or write that carries no batch
  */
 public record MoveLimits(
         int pageBytes,

@@ -21,6 +21,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.shard.KnownPlacement;
@@ -210,8 +211,9 @@ public final class Mover implements AutoCloseable {
             if (running == null || !running.isRunning()) {
                 stopReceiving(request.plan().id());
                 begin(request);
+                return new ReceiveReply(false).toBson();
             }
-            return new BsonDocument();
+            return new ReceiveReply(running.reachesDonor()).toBson();
         } finally {
             receiving.unlock();
         }

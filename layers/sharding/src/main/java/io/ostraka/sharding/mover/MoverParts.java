@@ -50,15 +50,20 @@ public record MoverParts(
         return operation;
     }
 
+    /** Returns an operation without a deadline, because a batch can take minutes to replicate over a slow link. */
+    Operation batchWrite() {
+        return operation("receive").unhurried();
+    }
+
     /** Runs a command on the other side. */
     public RawDocument call(String host, BsonDocument command) {
         return client.run(host, "admin", RawDocument.of(command), operation(command.getFirstKey()));
     }
 
-    /** The same as a part of a job, whose end ends the wait for the answer. */
+    /** Requests a batch, and waits for it while the job runs and the host replies to heartbeats. */
     public RawDocument call(String host, BsonDocument command, Operation job) {
         duty.get().checkAlive();
-        Operation part = job.task(command.getFirstKey(), Deadline.in(clock, limits.callMillis()));
+        Operation part = job.task(command.getFirstKey(), job.deadline());
         return client.run(host, "admin", RawDocument.of(command), part);
     }
 

@@ -24,11 +24,11 @@ public final class SessionIntake {
             SessionRecord record = SessionRecord.of(each);
             records.add(also.map(uuid -> concerning(record, uuid)).orElse(record));
             if (records.size() == SESSIONS_AT_ONCE) {
-                new SessionWriter(parts.writes()).merge(records, parts.operation("receive"));
+                new SessionWriter(parts.writes()).merge(records, parts.batchWrite());
                 records.clear();
             }
         }
-        new SessionWriter(parts.writes()).merge(records, parts.operation("receive"));
+        new SessionWriter(parts.writes()).merge(records, parts.batchWrite());
     }
 
     private static SessionRecord concerning(SessionRecord record, UUID collection) {

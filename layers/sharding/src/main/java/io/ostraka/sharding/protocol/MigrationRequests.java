@@ -79,6 +79,18 @@ public final class MigrationRequests {
         }
     }
 
+    /** A silent recipient that reaches the donor is still receiving or writing a batch. Earlier releases omit the field. */
+    public record ReceiveReply(boolean reachesDonor) {
+        public static ReceiveReply parse(BsonDocument reply) {
+            return new ReceiveReply(
+                    reply.getBoolean("reachesDonor", BsonBoolean.FALSE).getValue());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument("reachesDonor", BsonBoolean.valueOf(reachesDonor));
+        }
+    }
+
     /** Recipient to donor: fetches a batch of session records. */
     public record MoveSessionsRequest(UUID plan, Optional<BsonBinary> after) {
         public static final String NAME = "_shardsvrMoveSessions";

@@ -24,6 +24,8 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In simulated time, an operation that is making progress completes, and one that cannot ends with a reason. */
 class SlowOperationsTest {
@@ -115,6 +117,20 @@ class SlowOperationsTest {
             world.slowLargeWrites(1, Duration.ofSeconds(40));
             run("admin", "{reshardCollection: 'd.c', key: {_id: 'hashed'}, numInitialChunks: 2}");
             assertThat(count("c", "{}")).isEqualTo(10);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 0", "0, 200"})
+    @Tag("long")
+    void migrationWaitsForSlowBatches(int transferSeconds, int commitSeconds) throws Exception {
+        simulate(() -> {
+            insert("c", 3, LARGE);
+            patience = Duration.ofHours(1);
+            network.slowLargeReplies(Duration.ofSeconds(transferSeconds));
+            world.slowLargeWrites(1, Duration.ofSeconds(commitSeconds));
+            run("admin", "{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}");
+            assertThat(count("c", "{}")).isEqualTo(3);
         });
     }
 
