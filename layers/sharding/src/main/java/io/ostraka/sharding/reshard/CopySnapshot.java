@@ -1,6 +1,7 @@
 package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.View;
@@ -54,7 +55,7 @@ final class CopySnapshot implements AutoCloseable {
         return current == collections.size();
     }
 
-    /** Continues the scan by about a megabyte. It bypasses the record cache. */
+    /** Continues the scan by about a megabyte. It bypasses the record cache, and rejects orphans in a layout to be retained. */
     void step(Visitor visitor) {
         CollectionEntry collection = collections.get(current);
         boolean ofCopy = isCopy(collection);
@@ -65,6 +66,10 @@ final class CopySnapshot implements AutoCloseable {
                 bytes += document.size();
                 if (ofCopy || View.owns(collection, document)) {
                     visitor.visit(document, ofCopy);
+                } else if (plan.reversal().isPresent()) {
+                    throw ErrorCode.ILLEGAL_OPERATION.because(
+                            "Cannot reshard '%s' reversibly: a shard has orphaned documents that are not scheduled for deletion. Resharding without 'reversible' discards them.",
+                            plan.namespace());
                 }
             }
             resumeKey = valid ? records.key() : null;

@@ -14,6 +14,7 @@ import io.ostraka.sharding.protocol.VerificationRequests;
 import io.ostraka.sharding.protocol.VerificationRequests.Digest;
 import io.ostraka.sharding.protocol.VerificationRequests.DigestRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
+import io.ostraka.sharding.shard.RangeDeleter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -68,13 +69,15 @@ final class CopyVerifier implements AutoCloseable {
         });
     }
 
-    /** A revert would own the orphaned documents of a retained layout. Returns whether none is left. */
+    /** A revert would own the orphaned documents of a retained layout. Returns whether no deletion is left to wait for. */
     private boolean deleteOrphans() {
         if (parts.deleter().finish(plan.namespace()) > 0) {
             return false;
         }
         try (View view = parts.views().open()) {
-            return view.catalog().find(plan.uuid()).map(view::hasNoOrphans).orElse(true);
+            // Without a shard key index, only the scan can tell whether there are orphans.
+            return view.catalog().find(plan.uuid()).map(view::hasNoOrphans).orElse(true)
+                    || RangeDeleter.trackedRanges(view, plan.uuid()).findAny().isEmpty();
         }
     }
 

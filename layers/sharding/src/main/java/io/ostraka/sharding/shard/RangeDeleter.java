@@ -283,11 +283,7 @@ public final class RangeDeleter implements AutoCloseable {
         try (View view = views.open()) {
             Optional<CollectionEntry> entry = view.catalog().find(collection);
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
-            if (ownership.isEmpty()
-                    || Stream.of(MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS)
-                            .flatMap(tasks -> StoredRows.all(view, tasks).stream())
-                            .anyMatch(row -> MoveRows.uuid(row).equals(collection)
-                                    && MoveRows.range(row).overlaps(range))) {
+            if (ownership.isEmpty() || trackedRanges(view, collection).anyMatch(range::overlaps)) {
                 return;
             }
             Operation scan = operation();
@@ -304,6 +300,14 @@ public final class RangeDeleter implements AutoCloseable {
                         entry.get().namespace());
             }
         }
+    }
+
+    /** Returns the ranges whose orphans an incoming migration or a range deletion accounts for. */
+    public static Stream<KeyRange> trackedRanges(View view, UUID collection) {
+        return Stream.of(MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS)
+                .flatMap(tasks -> StoredRows.all(view, tasks).stream())
+                .filter(row -> MoveRows.uuid(row).equals(collection))
+                .map(MoveRows::range);
     }
 
     /** Returns a number of documents that rarely exceeds the size of one deletion. */

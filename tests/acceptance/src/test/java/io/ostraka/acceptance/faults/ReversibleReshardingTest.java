@@ -264,6 +264,33 @@ class ReversibleReshardingTest {
         assertThat(all()).contains(document(3, 3, 3).append("rewritten", true));
     }
 
+    @Test
+    void aRecipientNeedsNoIndexOnThePreviousKey() {
+        run("{moveRange: '@', min: {a: MinKey}, max: {a: 50}, toShard: 'shard1'}");
+        collection.createIndex(Document.parse("{a: 1, b: 1}"));
+        run("{refineCollectionShardKey: '@', key: {a: 1, b: 1}}");
+        run(RESHARD);
+        run(REVERT);
+        assertThat(all()).hasSize(100);
+    }
+
+    @Test
+    void orphansWithoutADeletionTaskAbortTheResharding() {
+        WriteParts shard = cluster.shard(1).parts();
+        CollectionEntry entry = shard.views().catalog().get(Namespace.parse(namespace));
+        RawDocument orphan = raw(document(-1, -1, 0));
+        ChangeList changes = shard.unseenWrites().changes();
+        changes.copy(
+                entry,
+                shard.terms().current().nextRecord(entry),
+                orphan,
+                shard.indexer().keys(entry, orphan));
+        propose(shard, changes);
+        assertThatThrownBy(() -> run(RESHARD)).hasMessageContaining("not scheduled for deletion");
+        run(RESHARD.replace("reversible: true,", ""));
+        assertThat(all()).hasSize(100);
+    }
+
     private static RawDocument raw(Document document) {
         return RawDocument.of(document.toBsonDocument());
     }
@@ -286,6 +313,10 @@ class ReversibleReshardingTest {
                     Lookup.byId(view, copy.withOwnership(Optional.empty()), KeyString.of(new BsonInt32(id)))
                             .orElseThrow());
         }
+        propose(shard, changes);
+    }
+
+    private static void propose(WriteParts shard, ChangeList changes) {
         shard.proposer()
                 .propose(
                         shard.terms().current().locks().begin(),
