@@ -499,7 +499,9 @@ public final class CollectionWriter {
                 entry.ownership().map(owned -> owned.owned().isEmpty()).orElse(true);
         for (IndexEntry index : entry.indexes()) {
             boolean wanted = index.definition().isId()
-                    || definition.indexes().stream().anyMatch(other -> canBecome(index.definition(), other));
+                    || definition.indexes().stream()
+                            .anyMatch(other ->
+                                    canBecome(index.definition(), other) && hashesAlike(index.definition(), other));
             if (ownsNothing && !wanted) {
                 changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
             }
@@ -516,6 +518,11 @@ public final class CollectionWriter {
                             .withUniqueness(wanted.uniqueness())))
                     .ifPresent(index -> changes.catalog(new CatalogChange.PutIndex(entry.ident(), index)));
         }
+    }
+
+    /** The wanted index has a hash function only if the shard key prescribes one. */
+    private static boolean hashesAlike(IndexDefinition index, IndexDefinition wanted) {
+        return wanted.hashVersion().isEmpty() || wanted.hashVersion().equals(index.hashVersion());
     }
 
     /** Whether an index differs from another only in what {@code collMod} can change. */

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
@@ -192,10 +193,12 @@ final class ReshardDonor implements AutoCloseable {
                 .filter(index -> !(index.definition().method() instanceof AccessMethod.Placement)
                         || index.definition().supports(plan.key()))
                 .forEach(index -> indexes.add(index.definition().toDocument().toBson()));
-        // The copy rebuilds each index, so one that is only marked multikey needs no duplicate.
+        // The copy rebuilds each index, so a multikey flag or an older hash function calls for no duplicate.
+        List<IndexDefinition> rebuilt = indexes.stream()
+                .map(spec -> IndexDefinition.parse(RawDocument.of(spec.asDocument())))
+                .toList();
         missing.stream()
-                .filter(index -> entry.indexes().stream()
-                        .map(each -> each.definition())
+                .filter(index -> rebuilt.stream()
                         .noneMatch(each -> each.supports(plan.key())
                                 && index.supports(plan.key())
                                 && each.fields().size() == index.fields().size()))

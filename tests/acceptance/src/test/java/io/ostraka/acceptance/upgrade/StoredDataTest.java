@@ -21,6 +21,7 @@ import java.util.zip.ZipInputStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.types.MaxKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +145,38 @@ class StoredDataTest {
                     assertThat(words.countDocuments(Filters.text("ΟΔΟΣ"))).isEqualTo(name.equals("after") ? run : 0);
                     new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
                 }
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFormat1HashedIndexCanServeANewShardKey() throws IOException {
+        unzip("format1-members1.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            List<MongoCollection<Document>> collections = Stream.of("refined", "resharded")
+                    .map(client.getDatabase("d")::getCollection)
+                    .toList();
+            for (MongoCollection<Document> collection : collections) {
+                admin.run("{shardCollection: '%s', key: {a: 1}}".formatted(collection.getNamespace()));
+                collection.createIndex(Document.parse("{a: 1, k: 'hashed'}"));
+                collection.insertOne(Document.parse("{a: 1, k: {b: 1}}"));
+            }
+            admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+
+            admin.run("{moveChunk: 'd.refined', find: {a: 1}, to: 'shard1'}");
+            admin.run("{refineCollectionShardKey: 'd.refined', key: {a: 1, k: 'hashed'}}");
+            admin.run("{moveRange: 'd.refined', min: {a: MinKey, k: MinKey}, toShard: 'shard0'}");
+            admin.run("{reshardCollection: 'd.resharded', key: {a: 1, k: 'hashed'}, numInitialChunks: 1}");
+
+            for (MongoCollection<Document> collection : collections) {
+                assertThat(collection.listIndexes()).hasSize(3);
+                assertThat(collection.find(Document.parse("{a: 1, k: {b: 1}}")).hintString("a_1_k_hashed"))
+                        .hasSize(1);
             }
         }
     }
