@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonBinary;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
@@ -55,6 +57,7 @@ final class MigrationFeed extends CopyFeed {
     @Override
     protected boolean scan(View view, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
         ShardKey key = key(entry);
+        checkScannable(entry, key);
         Predicate<RecordId> included = donation.cloneLimit().included(view, entry);
         KeyIndex.Visitor visitor =
                 (position, id) -> batch.add(position, included.test(id) ? view.document(entry, id) : Optional.empty());
@@ -65,6 +68,23 @@ final class MigrationFeed extends CopyFeed {
                 .orElseThrow(
                         () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
                 .walk(view, donation.range(), after, visitor);
+    }
+
+    /** Earlier releases could shard a moved collection in which the scan finds the wrong documents for a range. */
+    private void checkScannable(CollectionEntry entry, ShardKey key) {
+        BsonDocument min = donation.plan().min();
+        BsonDocument max = donation.plan().max();
+        if (entry.capped().isPresent() && !(min.equals(key.lowestBound()) && max.equals(key.highestBound()))) {
+            throw INVALID_OPTIONS.because(
+                    "Cannot migrate part of capped collection '%s'. Run unshardCollection.", entry.namespace());
+        }
+        if (entry.idIndex().definition().supports(key)
+                && Stream.of(min, max)
+                        .anyMatch(bound -> !entry.collation().fold(bound).equals(bound))) {
+            throw INVALID_OPTIONS.because(
+                    "Cannot migrate a range of strings of '%s': its _id index has a non-simple collation. Reshard it by {_id: 'hashed'} or another key.",
+                    entry.namespace());
+        }
     }
 
     private static boolean inInsertionOrder(

@@ -2,11 +2,11 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
@@ -28,6 +28,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.Terms;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -48,6 +50,7 @@ import org.bson.BsonDocument;
 public final class CollectionPreparation {
     private static final long FIRST_DRAIN_MILLIS = 200;
     private static final long LAST_DRAIN_MILLIS = 3_000;
+    private static final Pattern NUMERIC_COMPONENT = Pattern.compile("[.][0-9]+([.]|$)");
 
     /** How often a preparation begins again because the collection is another one by then. */
     private static final int BEGINNINGS = 20;
@@ -152,8 +155,8 @@ public final class CollectionPreparation {
         Optional<CollectionEntry> existing = views.catalog().find(namespace);
         existing.ifPresent(entry -> {
             entry.checkIsCollection();
-            if (entry.capped().isPresent() && !unsplittable) {
-                throw INVALID_OPTIONS.because("Capped collection '%s' cannot be sharded", namespace);
+            if (!unsplittable) {
+                checkShardable(index, entry, operation);
             }
         });
         List<IndexDefinition> missing = index.missing(existing, existing.isEmpty() || isEmpty(namespace));
@@ -174,6 +177,22 @@ public final class CollectionPreparation {
                 .append("options", entry.options())
                 .append("indexes", indexes)
                 .append("empty", BsonBoolean.valueOf(isEmpty(namespace)));
+    }
+
+    /** Rejects a collection whose options or documents do not allow the shard key. */
+    void checkShardable(SupportingIndex index, CollectionEntry entry, Operation operation) {
+        index.checkSplittable(entry);
+        // A path such as "a.0" can pass through an array without making its index multikey.
+        if (index.key().fields().stream().noneMatch(NUMERIC_COMPONENT.asPredicate())) {
+            return;
+        }
+        try (View view = views.open();
+                Rows records = view.records(entry)) {
+            for (boolean found = records.first(); found; found = records.next()) {
+                operation.checkAlive();
+                var _ = index.key().keyOf(RawDocument.of(records.value()));
+            }
+        }
     }
 
     /** Migrations copy only finished indexes, and no coordinator knows of a build on an untracked collection. */

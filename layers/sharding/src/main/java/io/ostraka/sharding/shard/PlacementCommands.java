@@ -234,6 +234,7 @@ public final class PlacementCommands {
     private BsonDocument checkIndex(CheckKeyIndexRequest request, Operation operation) {
         SupportingIndex index = new SupportingIndex(
                 request.namespace(), request.key(), request.unique(), true, request.enforceUniquenessCheck());
+        preparation.checkShardable(index, views.catalog().get(request.namespace()), operation);
         preparation.makeIndexOfDefaults(index, operation);
         CollectionEntry entry = views.catalog().get(request.namespace());
         if (!index.missing(Optional.of(entry), false).isEmpty()) {

@@ -52,6 +52,16 @@ public record SupportingIndex(
         }
     }
 
+    /** Rejects a collection whose documents cannot be migrated by ranges of the key. */
+    void checkSplittable(CollectionEntry entry) {
+        if (entry.capped().isPresent()) {
+            throw INVALID_OPTIONS.because("Capped collection '%s' cannot be sharded", namespace);
+        }
+        if (entry.idIndex().definition().supports(key)) {
+            checkCollation(entry, /* simple= */ true);
+        }
+    }
+
     /**
      * The indexes that must be made first: that on the key, and if the key has defaults one in which documents without the
      * fields have them.

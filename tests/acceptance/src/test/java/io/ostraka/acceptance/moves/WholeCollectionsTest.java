@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoNamespace;
 import com.mongodb.MongoWriteException;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Collections that are moved as a whole, and how that is ended before its end. */
 @ExtendWith(SharedCluster.class)
@@ -40,6 +43,28 @@ class WholeCollectionsTest {
 
     private static Document move(String namespace, String to) {
         return new Document("moveCollection", namespace).append("toShard", to);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            capped   | capped: true, size: 4096  | {_id: 1}   | cannot be sharded
+            collated | collation: {locale: 'en'} | {_id: 1}   | non-simple collation
+            array    | capped: false             | {'a.0': 1} | cannot contain array values
+            """)
+    void anUnusableShardKeyIsRejectedBeforeAndAfterAMove(
+            String name, String options, String key, String error, SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        admin.run("{enableSharding: 'unusable', primaryShard: 'shard0'}");
+        MongoDatabase database = shared.client().getDatabase("unusable");
+        database.runCommand(Document.parse("{create: '%s', %s}".formatted(name, options)));
+        database.getCollection(name).insertOne(Document.parse("{a: [1]}"));
+        database.getCollection(name).createIndex(Document.parse(key));
+        String shard = "{shardCollection: 'unusable.%s', key: %s, collation: {locale: 'simple'}}".formatted(name, key);
+
+        assertThatThrownBy(() -> admin.run(shard)).hasMessageContaining(error);
+        admin.run(move("unusable." + name, "shard1"));
+        assertThatThrownBy(() -> admin.run(shard)).hasMessageContaining(error);
+        assertThat(database.getCollection(name).find()).hasSize(1);
     }
 
     @Test
