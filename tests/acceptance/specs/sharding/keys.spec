@@ -23,11 +23,8 @@ admin
   { shardCollection: "DB.id", key: { _id: 1, k: 1 } } -> { ok: 1 }
   { shardCollection: "DB.late", key: { k: 1 }, unique: true } -> { ok: 1 }
 
-# An array is no key, nor does one hold it; a regular expression neither.
+# An array is no key, nor does one hold it.
 when { insert: "a", documents: [{ _id: 1, k: [1] }] }
-fails ShardKeyNotFound
-differs Shard key values
-when { insert: "a", documents: [{ _id: 1, k: { $regularExpression: { pattern: "x", options: "" } } }] }
 fails ShardKeyNotFound
 when { insert: "deep", documents: [{ _id: 1, a: [{ b: 1 }], c: 1 }] }
 fails ShardKeyNotFound

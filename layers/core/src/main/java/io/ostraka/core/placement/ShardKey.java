@@ -168,7 +168,7 @@ public final class ShardKey {
                 throw INVALID_OPTIONS.because("Cannot set a default for '_id': every document has this field");
             }
             BsonType type = entry.getValue().getBsonType();
-            if (isImpossible(type) || type == BsonType.NULL) {
+            if (isImpossible(type) || type == BsonType.REGULAR_EXPRESSION || type == BsonType.NULL) {
                 throw INVALID_OPTIONS.because(
                         "The default for '%s' cannot be of type %s%s",
                         name, type, type == BsonType.NULL ? ": a missing field counts as null without a default" : "");
@@ -304,12 +304,7 @@ public final class ShardKey {
                         field.name, pattern.toJson());
             }
             if (i == field.path.length - 1) {
-                BsonValue value = cursor.value();
-                if (value.getBsonType() == BsonType.REGULAR_EXPRESSION) {
-                    throw SHARD_KEY_NOT_FOUND.because(
-                            "Shard key field '%s' cannot hold a regular expression", field.name);
-                }
-                return value;
+                return cursor.value();
             }
             if (!cursor.isDocument()) {
                 return field.absent;
@@ -415,7 +410,7 @@ public final class ShardKey {
     }
 
     private static boolean isImpossible(BsonType type) {
-        return type == BsonType.ARRAY || type == BsonType.REGULAR_EXPRESSION || type == BsonType.UNDEFINED;
+        return type == BsonType.ARRAY || type == BsonType.UNDEFINED;
     }
 
     /**
