@@ -71,8 +71,8 @@ class WholeCollectionsTest {
     void collectionsOfAllKindsMove(SharedCluster shared) {
         MongoClient client = shared.client();
         Admin admin = new Admin(client);
-        admin.run(new Document("enableSharding", "kinds").append("primaryShard", "shard0"));
-        MongoDatabase kinds = client.getDatabase("kinds");
+        admin.run(new Document("enableSharding", "wholeKinds").append("primaryShard", "shard0"));
+        MongoDatabase kinds = client.getDatabase("wholeKinds");
         for (String create : List.of(
                 "{create: 'capped', capped: true, size: 1048576, max: 50}",
                 "{create: 'collated', collation: {locale: 'en', strength: 2}}",
@@ -89,8 +89,8 @@ class WholeCollectionsTest {
                         Indexes.ascending("mail"),
                         new IndexOptions().unique(true).sparse(true));
         for (String name : List.of("capped", "collated", "clustered")) {
-            admin.run(move("kinds." + name, "shard2"));
-            assertThat(shardOf(admin, "kinds." + name)).isEqualTo("shard2");
+            admin.run(move("wholeKinds." + name, "shard2"));
+            assertThat(shardOf(admin, "wholeKinds." + name)).isEqualTo("shard2");
         }
         kinds.getCollection("capped").insertOne(new Document("_id", 0));
         List<Object> order =
@@ -102,8 +102,8 @@ class WholeCollectionsTest {
         Assertions.assertThrows(
                 MongoWriteException.class, () -> kinds.getCollection("collated").insertOne(new Document("mail", "A")));
         assertThat(kinds.getCollection("clustered").countDocuments()).isEqualTo(80);
-        admin.run(move("kinds.capped", "shard2"));
-        admin.run(move("kinds.capped", "shard0"));
+        admin.run(move("wholeKinds.capped", "shard2"));
+        admin.run(move("wholeKinds.capped", "shard0"));
         assertThat(kinds.getCollection("capped").countDocuments()).isEqualTo(50);
     }
 
