@@ -106,11 +106,25 @@ final class LeaderMonitor implements AutoCloseable {
             try {
                 check();
                 context.election().configure(configuredMillis.getAsLong());
+                resumeElections();
             } catch (IOException | RuntimeException e) {
-                // The store is being replaced, or the member has left the group.
+                // The store is being replaced, the disk is full, or the member has left the group.
                 LOG.debug("Cannot extend the election timeout", e);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(context.times().electionMin() / 4));
+        }
+    }
+
+    private void resumeElections() throws IOException {
+        TermFile term = context.files().term();
+        if (term.hasFailed() && context.files().beginWrite()) {
+            try {
+                for (var group : server.getGroupIds()) {
+                    term.resumeElections(server.getDivision(group));
+                }
+            } finally {
+                context.files().endWrite();
+            }
         }
     }
 

@@ -45,6 +45,16 @@ final class RatisInternals {
         return true;
     }
 
+    /** Turns a candidate into a follower. It keeps its term and vote. */
+    static void abandonElection(RaftServer.Division division) throws IOException {
+        call(
+                division,
+                "changeToFollowerAndPersistMetadata",
+                division.getInfo().getCurrentTerm(), /* allowListener */
+                false,
+                "failed election");
+    }
+
     /** Makes a candidate use the timeout of the first election, until it leads or follows. */
     static void useFirstElectionTimeout(RaftServer.Division division) {
         try {

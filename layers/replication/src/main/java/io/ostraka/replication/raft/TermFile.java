@@ -3,6 +3,7 @@ package io.ostraka.replication.raft;
 import io.ostraka.core.file.Durable;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -17,6 +18,7 @@ final class TermFile implements RaftStorageMetadataFile {
     private final Path file;
     private RaftStorageMetadata latest = RaftStorageMetadata.getDefault();
     private boolean unsaved;
+    private volatile boolean failed;
 
     TermFile(Path group) {
         file = group.resolve("current").resolve("raft-meta");
@@ -37,7 +39,28 @@ final class TermFile implements RaftStorageMetadataFile {
     public synchronized void persist(RaftStorageMetadata metadata) throws IOException {
         unsaved |= !metadata.equals(latest);
         latest = metadata;
-        flush();
+        try {
+            flush();
+        } catch (IOException e) {
+            failed = true;
+            throw e;
+        }
+    }
+
+    /** Whether a write has failed since the last {@link #resumeElections}. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Restarts the election timer once the term is stored. In Ratis, a candidate whose write fails never requests votes again. */
+    void resumeElections(RaftServer.Division division) throws IOException {
+        synchronized (division) { // Ratis's own lock
+            if (division.getInfo().isCandidate()) {
+                flush();
+                RatisInternals.abandonElection(division);
+            }
+            failed = false;
+        }
     }
 
     /** Retries a failed write. The term must be durable before the member stores data of that term. */

@@ -589,6 +589,24 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
+    void electionsResumeOnceTheCandidateCanStoreItsTerm() throws Exception {
+        List<Node> all = List.of(new Node(1), new Node(2));
+        for (Node node : all) {
+            node.create(all.stream().map(Node::member).toList());
+        }
+        Node old = leader(all);
+        write(old, "one");
+        all.get(1 - all.indexOf(old)).group.freeze(600_000);
+        old.stop();
+        Path obstacle = Files.createDirectory(file(old, "raft-meta").resolveSibling("raft-meta.new"));
+        old.reopen();
+        until(() -> old.group.files().term().hasFailed());
+        Files.delete(obstacle);
+        write(leader(all), "two");
+    }
+
+    @Test
     void aTermOlderThanTheDataIsRejected() throws Exception {
         Node only = new Node(1);
         only.create(List.of(only.member()));
