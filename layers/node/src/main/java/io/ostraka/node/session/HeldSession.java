@@ -18,6 +18,7 @@ import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionCache.Stored;
 import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.StatementResults;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.ArrayList;
@@ -59,8 +60,8 @@ public final class HeldSession implements AutoCloseable {
     private int unsettled;
 
     private SessionRecord record;
-    /** The overflow results of the current txnNumber; loaded on first use. */
-    private @Nullable List<SessionRecord.Run> older;
+    /** The results that overflow the record, or are too many to scan; loaded with {@link #unrecordedFrom}. */
+    private @Nullable StatementResults indexed;
 
     /** No statement from this number on has a result, so a new one needs no search. -1 until first use. */
     private long unrecordedFrom = -1;
@@ -117,18 +118,29 @@ public final class HeldSession implements AutoCloseable {
         if (!isRetryable() || statement >= unrecordedFrom()) {
             return Optional.empty();
         }
-        Optional<RawDocument> known = record.first(statement);
-        return known.isPresent() || older == null ? known : SessionRecord.first(older, statement);
+        return indexed == null
+                ? record.first(statement)
+                : indexed.find(statement).or(() -> record.first(statement));
     }
 
     private long unrecordedFrom() {
         if (unrecordedFrom < 0) {
-            if (older == null && record.parts() > 0) {
-                older = older(parts, record);
+            List<SessionRecord.Run> runs = record.runs();
+            indexed = null;
+            if (record.parts() > 0 || record.isFull()) {
+                runs = record.whole(older(parts, record)).runs();
+                index(runs);
             }
-            unrecordedFrom = Math.max(end(record.runs()), older == null ? 0 : end(older));
+            unrecordedFrom = end(runs);
         }
         return unrecordedFrom;
+    }
+
+    private void index(List<SessionRecord.Run> runs) {
+        if (indexed == null) {
+            indexed = new StatementResults();
+        }
+        indexed.addAll(runs);
     }
 
     private static long end(List<SessionRecord.Run> runs) {
@@ -164,8 +176,7 @@ public final class HeldSession implements AutoCloseable {
      * not rerun it.
      */
     public void idle(int statement, RawDocument answer) {
-        if (isRetryable()
-                && (statement >= unrecordedFrom() || record.first(statement).isEmpty())) {
+        if (isRetryable() && first(statement).isEmpty()) {
             idle.put(statement, answer);
         }
     }
@@ -206,7 +217,9 @@ public final class HeldSession implements AutoCloseable {
         answers.putAll(fresh);
         unrecordedFrom = Math.max(unrecordedFrom(), Collections.max(answers.keySet()) + 1L);
         record = record.with(answers, Optional.of(touched), parts.clock().wallMillis());
+        int firstChange = Collections.min(fresh.keySet());
         fresh.clear();
+        idle.clear();
         if (record.isFull()) {
             putAway(changes);
         }
@@ -215,6 +228,10 @@ public final class HeldSession implements AutoCloseable {
         changes.whenRefused(() -> {
             record = before;
             stored = storedBefore;
+            // An unordered batch continues, and must not take the rejected statements for completed ones.
+            unrecordedFrom = -1;
+            answers.keySet().removeIf(statement -> statement >= firstChange);
+            idle.putAll(answers);
             unsettled--;
         });
         changes.whenApplied(() -> unsettled--);
@@ -229,11 +246,7 @@ public final class HeldSession implements AutoCloseable {
                         record.runs())
                 .build();
         changes.book(target, term.nextRecord(target), part, parts.indexer().keys(target, part));
-        if (older == null) {
-            older = older(parts, record);
-        }
-        older = new ArrayList<>(older);
-        older.addAll(record.runs());
+        index(record.runs());
         record = record.emptied();
     }
 

@@ -22,6 +22,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.SessionCache;
 import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.StatementResults;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.ArrayList;
@@ -245,8 +246,9 @@ public final class SessionWriter {
         if (mine.number() != other.number()) {
             return mine.number() > other.number() ? mine : other;
         }
-        List<SessionRecord.Run> runs = new ArrayList<>(mine.runs());
-        other.runs().stream().filter(run -> !runs.contains(run)).forEach(runs::add);
+        StatementResults results = new StatementResults();
+        results.addAll(mine.runs());
+        results.addAll(other.runs());
         Set<UUID> collections = new LinkedHashSet<>(mine.collections());
         collections.addAll(other.collections());
         return new SessionRecord(
@@ -255,7 +257,7 @@ public final class SessionWriter {
                 Math.max(mine.wallMillis(), other.wallMillis()),
                 collections,
                 0,
-                runs,
+                results.toRuns(),
                 mine.committed() || other.committed());
     }
 

@@ -83,7 +83,7 @@ public record SessionRecord(
         return new SessionRecord(lsid, number, now, touched, parts, all, committed);
     }
 
-    private static void add(List<Run> to, Run run) {
+    static void add(List<Run> to, Run run) {
         Run last = to.isEmpty() ? null : to.getLast();
         if (last != null && last.first + last.count == run.first && last.answer.equals(run.answer)) {
             to.set(to.size() - 1, new Run(last.first, last.count + run.count, last.answer));
@@ -104,9 +104,10 @@ public record SessionRecord(
 
     /** The same with all its runs in it. */
     public SessionRecord whole(List<Run> older) {
-        List<Run> all = new ArrayList<>(older);
+        StatementResults all = new StatementResults();
+        all.addAll(older);
         all.addAll(runs);
-        return new SessionRecord(lsid, number, wallMillis, collections, 0, all, committed);
+        return new SessionRecord(lsid, number, wallMillis, collections, 0, all.toRuns(), committed);
     }
 
     /** The document of {@code config.transactions}. */

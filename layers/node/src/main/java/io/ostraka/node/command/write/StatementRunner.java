@@ -192,6 +192,7 @@ final class StatementRunner {
         int number = operation.options().statement(index);
         Optional<RawDocument> first = session.first(number);
         if (first.isPresent()) {
+            operation.checkAlive(); // The result can belong to an interrupted proposal of this batch.
             StatementRecorder.checkKind(first.get(), "n");
             retried.add(number);
             return first.get();
