@@ -60,7 +60,7 @@ import org.bson.BsonString;
  * Several may run in one JVM. Needs Java 25; logs through SLF4J to whatever back end there is.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-    /** Within which a start must have succeeded. */
+    /** The time limit for each step of a start. */
     private static final long START_MILLIS = 60_000;
 
     private final ClusterSettings settings;
@@ -165,12 +165,8 @@ public final class EmbeddedCluster implements AutoCloseable {
             if (failure.isPresent()) {
                 throw failure.get();
             }
-            List<CompletableFuture<Void>> joining = new ArrayList<>();
-            for (EmbeddedSet shard : shards) {
-                joining.add(CompletableFuture.runAsync(() -> join(shard), threads));
-            }
             // A client that waits only for the port must find all shards.
-            await(joining);
+            joinAll(threads);
             for (int i = 0; i < settings.routers(); i++) {
                 routers.add(RouterProcess.start(process(port(i), 1), config.connectionString()));
             }
@@ -192,13 +188,28 @@ public final class EmbeddedCluster implements AutoCloseable {
         return e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
     }
 
-    private static void await(List<CompletableFuture<Void>> joining) {
-        for (CompletableFuture<Void> each : joining) {
-            try {
-                each.join();
-            } catch (CompletionException e) {
-                throw cause(e);
+    /**
+     * Retries failed shards as long as others succeed. Shards join one at a time, which is slow for many shards that have
+     * resumed a resharding.
+     */
+    private void joinAll(ExecutorService threads) {
+        List<EmbeddedSet> pending = shards;
+        while (!pending.isEmpty()) {
+            List<CompletableFuture<Void>> attempts = pending.stream()
+                    .map(shard -> CompletableFuture.runAsync(() -> join(shard), threads))
+                    .toList();
+            List<EmbeddedSet> failed = new ArrayList<>();
+            for (int i = 0; i < pending.size(); i++) {
+                try {
+                    attempts.get(i).join();
+                } catch (CompletionException e) {
+                    failed.add(pending.get(i));
+                    if (failed.size() == pending.size()) {
+                        throw cause(e);
+                    }
+                }
             }
+            pending = failed;
         }
     }
 
