@@ -350,6 +350,7 @@ final class EditBatch {
                         keys);
             }
         }
+        locks.recordKeyPattern(collection.ident(), collection.ownership());
         inOrder.forEach((id, shardKey) -> locks.document(collection.ident(), id, shardKey, operation));
         locks.keys(keys, operation);
     }

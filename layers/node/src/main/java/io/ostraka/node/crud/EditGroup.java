@@ -168,6 +168,7 @@ final class EditGroup implements WaitingEdits.Candidate {
     /** Locks a document. Returns false if the previous lock holder has completed this edit instead. */
     private boolean lock(RecordId id, RawDocument document) {
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
+        locks.recordKeyPattern(collection.ident(), collection.ownership());
         int ident = collection.ident();
         if (many) {
             locks.document(ident, id, shardKey, operation);

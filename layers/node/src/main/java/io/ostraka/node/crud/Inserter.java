@@ -324,6 +324,7 @@ public final class Inserter {
         }
 
         private List<RecordId> lock(Term term, LockSet locks, CollectionEntry collection, List<Ready> group) {
+            locks.recordKeyPattern(collection.ident(), collection.ownership());
             List<RecordId> ids = new ArrayList<>();
             for (Ready ready : group) {
                 RecordId id = term.nextRecord(collection);

@@ -6,13 +6,17 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.replication.Leadership;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -27,6 +31,11 @@ public final class LockSet implements AutoCloseable {
     private final List<Resource> held = new ArrayList<>();
     // Concurrent readers: those who drain a range.
     private final Map<Resource.Document, List<byte[]>> shardKeys = new HashMap<>();
+
+    /** The first pattern behind each collection's {@link #shardKeys}. Guarded by that map, like {@link #inEveryRange}. */
+    private final Map<Integer, ShardKey> patterns = new HashMap<>(2);
+
+    private Set<Integer> inEveryRange = Set.of();
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
     private boolean hasKeys;
@@ -233,11 +242,39 @@ public final class LockSet implements AutoCloseable {
         }
     }
 
+    /** Records the ownership from which the caller computes shard keys. Called before locking the documents. */
+    public void recordKeyPattern(int collection, Optional<Ownership> ownership) {
+        if (ownership.isPresent()) {
+            synchronized (shardKeys) {
+                patterns.putIfAbsent(collection, ownership.get().key());
+            }
+        }
+    }
+
+    void widenUnlessKeyedBy(int collection, ShardKey key) {
+        synchronized (shardKeys) {
+            if (!key.equals(patterns.get(collection)) && !inEveryRange.contains(collection)) {
+                inEveryRange = new HashSet<>(inEveryRange);
+                inEveryRange.add(collection);
+            }
+        }
+    }
+
+    /** Whether a document that was locked with a shard key can be in a range. */
+    public boolean hasKeyIn(int collection, KeyRange range) {
+        synchronized (shardKeys) {
+            return anyShardKey(
+                    (ident, key) -> ident == collection && (inEveryRange.contains(ident) || range.contains(key)));
+        }
+    }
+
     boolean locksKeyIn(Resource.Document resource, KeyRange range) {
         synchronized (shardKeys) {
             List<byte[]> keys = shardKeys.get(resource);
             // A lock whose key is not known yet may turn out to be in the range.
-            return keys == null || keys.stream().anyMatch(range::contains);
+            return keys == null
+                    || inEveryRange.contains(resource.collection())
+                    || keys.stream().anyMatch(range::contains);
         }
     }
 

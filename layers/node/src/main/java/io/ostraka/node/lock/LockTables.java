@@ -7,6 +7,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.replication.Leadership;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -130,8 +131,21 @@ public final class LockTables {
         awaitRelease((resource, set) -> isIn(resource, set, collection, range), operation);
     }
 
+    /**
+     * Makes the locks that were taken under another shard key, or restored after an election, count for every range. A writer
+     * that locks later notices the new key itself.
+     */
+    public void widenOutdatedLocks(int collection, ShardKey current) {
+        currentWriters(collection).forEach(set -> set.widenUnlessKeyedBy(collection, current));
+    }
+
     /** Waits for the writes that now hold documents of a collection, including {@link LockSet#manyDocuments}, but not for later ones. */
     public void awaitCurrentWriters(int collection, Operation operation) {
+        Set<LockSet> writers = currentWriters(collection);
+        awaitRelease((_, set) -> writers.contains(set), operation);
+    }
+
+    private Set<LockSet> currentWriters(int collection) {
         Set<LockSet> writers = new HashSet<>();
         var _ = exclusive.anyHeld((resource, set) -> {
             if (resource instanceof Resource.Document document && document.collection() == collection) {
@@ -139,7 +153,7 @@ public final class LockTables {
             }
             return false;
         });
-        awaitRelease((_, set) -> writers.contains(set), operation);
+        return writers;
     }
 
     private void awaitRelease(BiPredicate<Resource, LockSet> awaited, Operation operation) {

@@ -127,6 +127,7 @@ public final class TransactionWriter {
     }
 
     private void lock(CollectionEntry collection, RecordId id, Optional<byte[]> shardKey) {
+        transaction.locks().recordKeyPattern(collection.ident(), collection.ownership());
         if (!transaction.locks().tryDocument(collection.ident(), id, shardKey)) {
             throw conflict(collection);
         }
@@ -378,6 +379,7 @@ public final class TransactionWriter {
     EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
+            transaction.locks().recordKeyPattern(collection.ident(), collection.ownership());
             if (!transaction.locks().tryDocument(collection.ident(), id, keyBefore)
                     || hasChangedSinceSnapshot(collection, id)) {
                 transaction.recordConflict(new Transaction.Conflict(collection.ident(), id, keyBefore));

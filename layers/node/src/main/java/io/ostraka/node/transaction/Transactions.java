@@ -361,7 +361,7 @@ public final class Transactions {
     /** Aborts the open transactions that keep a range from migrating. */
     public void abortIn(int collection, KeyRange range) {
         for (Transaction transaction : open.values()) {
-            if (transaction.locks().anyShardKey((ident, key) -> ident == collection && range.contains(key))) {
+            if (transaction.locks().hasKeyIn(collection, range)) {
                 interrupt(
                         transaction,
                         ErrorCode.WRITE_CONFLICT.because(

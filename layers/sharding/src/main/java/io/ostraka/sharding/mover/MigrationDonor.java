@@ -200,12 +200,22 @@ final class MigrationDonor {
             state = MigrationDonorState.FOLLOWING;
         }
         if (state == MigrationDonorState.FOLLOWING) {
+            widenOutdatedLocks();
             Optional<String> failure = copyUntilDrained();
             if (failure.isPresent()) {
                 return abort(failure.get());
             }
         }
         return finish();
+    }
+
+    /** A write can outlast a change of the shard key, and its locks then do not show whether it is in the range. */
+    private void widenOutdatedLocks() {
+        parts.views()
+                .catalog()
+                .find(plan.uuid())
+                .ifPresent(entry -> entry.ownership()
+                        .ifPresent(owned -> parts.locks().widenOutdatedLocks(entry.ident(), owned.key())));
     }
 
     /** Fixes T0: from here on the oplog holds whatever pages may miss. */

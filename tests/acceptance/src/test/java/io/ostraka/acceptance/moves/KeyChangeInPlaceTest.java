@@ -1,0 +1,62 @@
+package io.ostraka.acceptance.moves;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.SharedCluster;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Refining a shard key and sharding a moved collection, which change the key without blocking writes. */
+@ExtendWith(SharedCluster.class)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class KeyChangeInPlaceTest {
+    private static final String REFINE = "refineCollectionShardKey";
+
+    private final Admin admin;
+    private final MongoDatabase database;
+
+    KeyChangeInPlaceTest(SharedCluster shared) {
+        admin = new Admin(shared.client());
+        admin.run("{enableSharding: 'key_in_place', primaryShard: 'shard0'}");
+        database = shared.client().getDatabase("key_in_place");
+    }
+
+    private void run(String command, MongoCollection<Document> collection, String arguments) {
+        admin.run("{%s: '%s', %s}".formatted(command, collection.getNamespace(), arguments));
+    }
+
+    /** Creates a collection to which the command can give the key. */
+    private MongoCollection<Document> prepare(String name, String command, String key) {
+        MongoCollection<Document> collection = database.getCollection(name);
+        collection.createIndex(Document.parse(key));
+        if (command.equals(REFINE)) {
+            run("shardCollection", collection, "key: {a: 1}");
+        } else {
+            run("moveCollection", collection, "toShard: 'shard1'");
+        }
+        return collection;
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {REFINE, "shardCollection"})
+    void aMigrationAbortsATransactionThatWroteUnderThePreviousKey(String command) {
+        MongoCollection<Document> things = prepare(command, command, "{a: 1, b: 1}");
+        try (ClientSession session = admin.client().startSession()) {
+            session.startTransaction();
+            things.insertOne(session, Document.parse("{_id: 0, a: 1, b: 7}"));
+            run(command, things, "key: {a: 1, b: 1}");
+            run("moveRange", things, "min: {a: 1, b: 5}, max: {a: 1, b: 9}, toShard: 'shard2'");
+
+            assertThatThrownBy(session::commitTransaction).hasMessageContaining("TransientTransactionError");
+        }
+    }
+}
