@@ -271,18 +271,32 @@ public final class ShardKey {
      * @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where an array is at or above a field
      */
     public byte[] keyOf(RawDocument document) {
-        return encode(valuesIn(document)).build().bytes();
+        return encode(valuesIn(document, /* stored= */ false)).build().bytes();
     }
 
     /** The key's values in a document, hashed where the field is: what a chunk's bounds are made of. */
     public BsonDocument boundOf(RawDocument document) {
-        return bound(valuesIn(document));
+        return bound(valuesIn(document, /* stored= */ false));
     }
 
-    private List<BsonValue> valuesIn(RawDocument document) {
+    /**
+     * The key of a stored document, which can hold an array if it was written while the shard key changed. A numeric path
+     * component selects an element, as in the index. Any other array counts as missing: it makes the index multikey, which
+     * prevents migrations.
+     */
+    public byte[] keyOfStored(RawDocument document) {
+        return encode(valuesIn(document, /* stored= */ true)).build().bytes();
+    }
+
+    /** The values of {@link #keyOfStored} as a bound. */
+    public BsonDocument boundOfStored(RawDocument document) {
+        return bound(valuesIn(document, /* stored= */ true));
+    }
+
+    private List<BsonValue> valuesIn(RawDocument document, boolean stored) {
         List<BsonValue> values = new ArrayList<>(fields.size());
         for (Field field : fields) {
-            values.add(hash(field, at(document, field)));
+            values.add(hash(field, at(document, field, stored)));
         }
         return values;
     }
@@ -291,22 +305,22 @@ public final class ShardKey {
         return field.hashed ? new BsonInt64(HashedValue.of(value, hashVersion)) : value;
     }
 
-    private BsonValue at(RawDocument document, Field field) {
+    private BsonValue at(RawDocument document, Field field, boolean stored) {
         RawDocument in = document;
         for (int i = 0; ; i++) {
             RawCursor cursor = in.find(field.path[i]);
             if (cursor == null) {
                 return field.absent;
             }
-            if (cursor.isArray()) {
+            if (cursor.isArray() && !stored) {
                 throw SHARD_KEY_NOT_FOUND.because(
                         "Shard key cannot contain array values or array descendants: field '%s' of key %s",
                         field.name, pattern.toJson());
             }
             if (i == field.path.length - 1) {
-                return cursor.value();
+                return cursor.isArray() ? field.absent : cursor.value();
             }
-            if (!cursor.isDocument()) {
+            if (!cursor.isDocument() && !cursor.isArray()) {
                 return field.absent;
             }
             in = cursor.document();
@@ -427,7 +441,7 @@ public final class ShardKey {
                 refuseImpossible(field.name, whole.value().getBsonType());
                 values.add(hash(field, whole.value()));
             } else if (holds(find, field)) {
-                values.add(hash(field, at(find, field)));
+                values.add(hash(field, at(find, field, /* stored= */ false)));
             } else {
                 return Optional.empty();
             }

@@ -24,7 +24,7 @@ public record WriteScope(Optional<KeyRanges> ranges, Optional<Former> former) {
 
         boolean contains(RawDocument document) {
             try {
-                return ranges.contains(withId ? identity(key, document) : key.keyOf(document));
+                return ranges.contains(withId ? identity(key, document) : key.keyOfStored(document));
             } catch (CommandException changed) {
                 return false; // it holds what no shard key may hold: it has been written since
             }
@@ -47,7 +47,7 @@ public record WriteScope(Optional<KeyRanges> ranges, Optional<Former> former) {
     }
 
     private static byte[] identity(ShardKey key, RawDocument document) {
-        return KeyString.of(new BsonBinary(key.keyOf(document)), document.get("_id"))
+        return KeyString.of(new BsonBinary(key.keyOfStored(document)), document.get("_id"))
                 .bytes();
     }
 }

@@ -45,7 +45,7 @@ public record Buckets(CollectionEntry series) {
                 && collection
                         .ownership()
                         .filter(owned -> !Arrays.equals(
-                                owned.key().keyOf(sorted), owned.key().keyOf(document)))
+                                owned.key().keyOfStored(sorted), owned.key().keyOfStored(document)))
                         .isPresent();
         return changesKey ? document : sorted;
     }

@@ -167,7 +167,7 @@ final class EditGroup implements WaitingEdits.Candidate {
 
     /** Locks a document. Returns false if the previous lock holder has completed this edit instead. */
     private boolean lock(RecordId id, RawDocument document) {
-        Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
+        Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, document);
         locks.recordKeyPattern(collection.ident(), collection.ownership());
         int ident = collection.ident();
         if (many) {
@@ -277,7 +277,7 @@ final class EditGroup implements WaitingEdits.Candidate {
     }
 
     private boolean staysHere(RawDocument before, RawDocument after) {
-        Optional<byte[]> key = DocumentOwnership.shardKey(collection, before);
+        Optional<byte[]> key = DocumentOwnership.storedKey(collection, before);
         if (key.isEmpty()) {
             return true;
         }
@@ -340,7 +340,7 @@ final class EditGroup implements WaitingEdits.Candidate {
 
     /** Checks ownership of both shard keys, after making both visible to a migration that drains their range. */
     private boolean mayStay(RecordId id, RawDocument before, Optional<RawDocument> after) {
-        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        Optional<byte[]> keyBefore = DocumentOwnership.storedKey(collection, before);
         if (keyBefore.isEmpty()) {
             return true; // Even if the collection was sharded meanwhile, this lock blocks the document's migration.
         }

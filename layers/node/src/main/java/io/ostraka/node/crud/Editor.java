@@ -322,7 +322,7 @@ public final class Editor {
     }
 
     static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
-        return within.contains(DocumentOwnership.shardKey(collection, document), document);
+        return within.contains(DocumentOwnership.storedKey(collection, document), document);
     }
 
     /** Retries a blocked group whenever the catalog changes. */

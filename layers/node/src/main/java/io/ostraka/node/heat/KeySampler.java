@@ -94,7 +94,7 @@ public final class KeySampler {
             try {
                 return collection
                         .ownership()
-                        .map(owned -> owned.owns(owned.key().keyOf(document)))
+                        .map(owned -> owned.owns(owned.key().keyOfStored(document)))
                         .orElse(true);
             } catch (CommandException invalidKey) {
                 return false;
@@ -161,8 +161,8 @@ public final class KeySampler {
         try {
             return collection
                     .ownership()
-                    .map(owned ->
-                            RawDocument.of(owned.key().boundOf(document.get())).compact());
+                    .map(owned -> RawDocument.of(owned.key().boundOfStored(document.get()))
+                            .compact());
         } catch (RuntimeException invalidKey) {
             // An exception in the applier would stop the member.
             LOG.debug("Skipped a key sample of {}", collection.namespace(), invalidKey);

@@ -293,8 +293,8 @@ public final class MigrationWriter {
 
         private boolean hasKeyOf(RawDocument document, RawDocument other) {
             return Arrays.equals(
-                    DocumentOwnership.shardKey(target, document).orElseThrow(),
-                    DocumentOwnership.shardKey(target, other).orElseThrow());
+                    DocumentOwnership.storedKey(target, document).orElseThrow(),
+                    DocumentOwnership.storedKey(target, other).orElseThrow());
         }
 
         private void delete(KeyString id) {

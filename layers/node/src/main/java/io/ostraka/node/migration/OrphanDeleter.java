@@ -123,7 +123,7 @@ public final class OrphanDeleter {
     public static boolean isOrphan(CollectionEntry entry, KeyRange range, RawDocument document) {
         return entry.ownership()
                 .filter(ownership -> {
-                    byte[] key = ownership.key().keyOf(document);
+                    byte[] key = ownership.key().keyOfStored(document);
                     return range.contains(key) && !ownership.owns(key);
                 })
                 .isPresent();

@@ -241,7 +241,7 @@ public final class ReshardWriter {
 
         private boolean isFromDonor(RecordId record) {
             return stream.donorRanges
-                    .map(donor -> donor.owns(donor.key().keyOf(present(record))))
+                    .map(donor -> donor.owns(donor.key().keyOfStored(present(record))))
                     .orElseGet(() -> record.number() % stream.donors == stream.place);
         }
 

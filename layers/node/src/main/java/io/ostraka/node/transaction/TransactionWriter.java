@@ -373,11 +373,11 @@ public final class TransactionWriter {
     }
 
     private static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
-        return within.contains(DocumentOwnership.shardKey(collection, document), document);
+        return within.contains(DocumentOwnership.storedKey(collection, document), document);
     }
 
     EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
-        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        Optional<byte[]> keyBefore = DocumentOwnership.storedKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
             transaction.locks().recordKeyPattern(collection.ident(), collection.ownership());
             if (!transaction.locks().tryDocument(collection.ident(), id, keyBefore)
@@ -426,7 +426,7 @@ public final class TransactionWriter {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", NewDocument.MAX_BYTES);
         }
         parts.validators().check(collection, before, after, operation);
-        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        Optional<byte[]> keyBefore = DocumentOwnership.storedKey(collection, before);
         Optional<byte[]> keyAfter = DocumentOwnership.shardKey(collection, after);
         if (keyBefore.isEmpty() || keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {
             return;

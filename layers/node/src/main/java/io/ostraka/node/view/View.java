@@ -192,7 +192,7 @@ public final class View implements AutoCloseable {
     public static boolean owns(ReadableCollection collection, RawDocument document) {
         return collection
                 .ownership()
-                .map(ownership -> ownership.owns(ownership.key().keyOf(document)))
+                .map(ownership -> ownership.owns(ownership.key().keyOfStored(document)))
                 .orElse(true);
     }
 

@@ -154,9 +154,9 @@ final class ChangeEvents {
             return equal.stream().findFirst();
         }
         ShardKey key = collection.ownership().orElseThrow().key();
-        byte[] own = key.keyOf(row.after().orElseThrow());
+        byte[] own = key.keyOfStored(row.after().orElseThrow());
         return equal.stream()
-                .filter(each -> Arrays.equals(key.keyOf(each), own))
+                .filter(each -> Arrays.equals(key.keyOfStored(each), own))
                 .findFirst();
     }
 

@@ -72,6 +72,11 @@ public enum DocumentOwnership {
         });
     }
 
+    /** The shard key of a document that is already stored, and is therefore never rejected. */
+    public static Optional<byte[]> storedKey(CollectionEntry collection, RawDocument document) {
+        return collection.ownership().map(ownership -> ownership.key().keyOfStored(document));
+    }
+
     private static void checkFits(CollectionEntry collection, ShardKey retained, RawDocument document) {
         try {
             var _ = retained.keyOf(document);

@@ -99,7 +99,7 @@ public final class GlobalIndexChanges {
             return;
         }
         boolean removes = kind == EntryChanges.Kind.REMOVE;
-        byte[] shardKey = collection.ownership().orElseThrow().key().keyOf(image.document);
+        byte[] shardKey = collection.ownership().orElseThrow().key().keyOfStored(image.document);
         if (!removes) {
             checkDocumentLimits(collection, image, shardKey);
         } else if (!index.readable() && keys.keys().size() > MAX_DOCUMENT_ENTRIES) {
@@ -157,7 +157,7 @@ public final class GlobalIndexChanges {
                 collection,
                 index,
                 document,
-                collection.ownership().orElseThrow().key().keyOf(document));
+                collection.ownership().orElseThrow().key().keyOfStored(document));
     }
 
     private static Function<KeyString, GlobalIndexEntry> entries(
@@ -194,7 +194,9 @@ public final class GlobalIndexChanges {
 
     private static boolean hasSameShardKey(CollectionEntry collection, @Nullable Image before, @Nullable Image after) {
         ShardKey key = collection.ownership().orElseThrow().key();
-        return before != null && after != null && Arrays.equals(key.keyOf(before.document), key.keyOf(after.document));
+        return before != null
+                && after != null
+                && Arrays.equals(key.keyOfStored(before.document), key.keyOfStored(after.document));
     }
 
     /** Attributes the following changes to a document of an insert batch. */

@@ -147,7 +147,7 @@ final class IndexedMultiWrite {
                 for (int bytes = 0;
                         next != null && bytes < BATCH_BYTES && batch.size() < BATCH_DOCUMENTS;
                         next = matches.take(reading)) {
-                    if (scope.contains(Optional.of(listedBy.key().keyOf(next)), next)) {
+                    if (scope.contains(Optional.of(listedBy.key().keyOfStored(next)), next)) {
                         batch.add(next.compact());
                         bytes += next.size();
                     }
@@ -251,7 +251,7 @@ final class IndexedMultiWrite {
         Map<ShardId, List<RawDocument>> byShard = new TreeMap<>();
         for (RawDocument document : batch) {
             for (ShardId shard : table.generation().equals(listedBy.generation())
-                    ? Set.of(table.ownerOf(table.key().keyOf(document)))
+                    ? Set.of(table.ownerOf(table.key().keyOfStored(document)))
                     : table.shards()) {
                 byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(document);
             }

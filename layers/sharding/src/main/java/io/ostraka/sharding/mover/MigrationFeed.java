@@ -152,7 +152,7 @@ final class MigrationFeed extends CopyFeed {
         OplogRow.Header header = row.header();
 
         KeyRange range = donation.range();
-        Optional<byte[]> is = row.after().map(key::keyOf);
+        Optional<byte[]> is = row.after().map(key::keyOfStored);
         boolean isIn = is.map(range::contains).orElse(false);
         boolean isNew = header.kind() == OplogRow.Kind.INSERT;
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
@@ -180,7 +180,7 @@ final class MigrationFeed extends CopyFeed {
     private List<RawDocument> inRange(View view, CollectionEntry entry, BsonValue id, ShardKey key) {
         return Lookup.all(view, entry, entry.collation().key(id)).stream()
                 .map(Lookup.Found::document)
-                .filter(document -> donation.range().contains(key.keyOf(document)))
+                .filter(document -> donation.range().contains(key.keyOfStored(document)))
                 .toList();
     }
 }

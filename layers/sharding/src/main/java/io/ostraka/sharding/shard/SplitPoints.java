@@ -103,7 +103,7 @@ record SplitPoints(
         private RecordId lastId;
 
         Walk(View view, KeyIndex index, ShardKey key, long perPart, Operation operation) {
-            this.boundOf = id -> index.document(view, id).map(key::boundOf);
+            this.boundOf = id -> index.document(view, id).map(key::boundOfStored);
             this.finder = new SplitPointFinder<>(perPart, boundOf.andThen(bound -> bound.map(key::encodeBound)));
             this.operation = operation;
         }

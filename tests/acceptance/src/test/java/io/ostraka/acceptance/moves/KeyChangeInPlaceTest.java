@@ -1,10 +1,13 @@
 package io.ostraka.acceptance.moves;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
 import org.bson.Document;
@@ -58,5 +61,32 @@ class KeyChangeInPlaceTest {
 
             assertThatThrownBy(session::commitTransaction).hasMessageContaining("TransientTransactionError");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "b.0"})
+    void arraysWrittenDuringARefinementCanBeReadCorrectedAndDeleted(String field) {
+        String key = "{a: 1, '%s': 1}".formatted(field);
+        MongoCollection<Document> things = prepare("array_" + field, REFINE, key);
+        try (ClientSession session = admin.client().startSession()) {
+            session.startTransaction();
+            for (int id = 0; id < 3; id++) {
+                things.insertOne(session, Document.parse("{a: 1, b: [7, 8]}").append("_id", id));
+            }
+            run(REFINE, things, "key: " + key);
+            session.commitTransaction();
+        }
+        if (field.equals("b.0")) {
+            run("moveRange", things, "min: {a: 1, 'b.0': 5}, max: {a: 1, 'b.0': 9}, toShard: 'shard2'");
+        }
+
+        assertThat(things.find()).hasSize(3);
+        assertThat(things.find(new Document("a", 1).append(field, 7))).hasSize(3);
+        assertThatThrownBy(() -> things.updateOne(Filters.eq(0), Updates.push("b", 9)))
+                .hasMessageContaining("cannot contain array values");
+        things.updateOne(Filters.eq(0), Updates.set("b", 1));
+        things.deleteOne(Filters.eq(1));
+        things.deleteMany(Filters.eq("b", 8));
+        assertThat(things.find()).containsExactly(Document.parse("{_id: 0, a: 1, b: 1}"));
     }
 }
