@@ -12,6 +12,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
@@ -29,6 +30,7 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.output.OutCollection;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -443,16 +445,18 @@ public final class CollectionWriter {
      * Creates this shard's copy of a collection, or updates the options and indexes of a copy that missed DDL
      * operations while it had no chunks. Extra indexes are dropped only if the shard owns no chunks.
      *
+     * @param key the shard key; an index that is multikey in its fields counts as extra, and the caller rebuilds it
      * @return whether it was created
      */
-    public boolean createAlike(Namespace namespace, Definition definition, Operation operation) {
-        if (alreadySatisfies(namespace, entry -> isAligned(entry, definition), operation)) {
+    public boolean createAlike(
+            Namespace namespace, Definition definition, Optional<ShardKey> key, Operation operation) {
+        if (alreadySatisfies(namespace, entry -> isAligned(entry, definition, key), operation)) {
             return false;
         }
         boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
         if (!made) {
             var _ = change(namespace, operation, (_, existing, changes) -> {
-                existing.ifPresent(entry -> align(entry, definition, changes));
+                existing.ifPresent(entry -> align(entry, definition, key, changes));
                 return true;
             });
         }
@@ -484,17 +488,19 @@ public final class CollectionWriter {
         var _ = create(fresh, definition, operation);
     }
 
-    private boolean isAligned(CollectionEntry entry, Definition definition) {
+    private boolean isAligned(CollectionEntry entry, Definition definition, Optional<ShardKey> key) {
         checkUuid(entry, definition);
         ChangeList needed = parts.changes();
-        align(entry, definition, needed);
+        align(entry, definition, key, needed);
         return needed.isEmpty();
     }
 
-    private static void align(CollectionEntry entry, Definition definition, ChangeList changes) {
+    private static void align(
+            CollectionEntry entry, Definition definition, Optional<ShardKey> key, ChangeList changes) {
         if (!entry.options().equals(definition.options())) {
             changes.catalog(new CatalogChange.SetOptions(entry.ident(), definition.options()));
         }
+        Set<Integer> dropped = new HashSet<>();
         boolean ownsNothing =
                 entry.ownership().map(owned -> owned.owned().isEmpty()).orElse(true);
         for (IndexEntry index : entry.indexes()) {
@@ -502,12 +508,16 @@ public final class CollectionWriter {
                     || definition.indexes().stream()
                             .anyMatch(other ->
                                     canBecome(index.definition(), other) && hashesAlike(index.definition(), other));
-            if (ownsNothing && !wanted) {
+            boolean unusable = key.filter(each -> index.definition().supports(each) && !index.isSingleIn(each.size()))
+                    .isPresent();
+            if (ownsNothing && (!wanted || unusable)) {
+                dropped.add(index.ident());
                 changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
             }
         }
         for (IndexDefinition wanted : definition.indexes()) {
             entry.index(wanted.name())
+                    .filter(index -> !dropped.contains(index.ident()))
                     .filter(index -> canBecome(index.definition(), wanted)
                             && !index.definition()
                                     .withUnicodeFolding(wanted.hasUnicodeFolding())

@@ -131,8 +131,8 @@ final class MigrationRecipient extends CopyStream {
         dropLeftover(operation);
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 Optional.of(request.plan.uuid()), request.options, request.indexes, initialOwnership(operation));
-        boolean made =
-                new CollectionWriter(parts.writes().unseenWrites()).createAlike(namespace(), definition, operation);
+        boolean made = new CollectionWriter(parts.writes().unseenWrites())
+                .createAlike(namespace(), definition, Optional.of(request.key), operation);
         if (!made && !request.indexes.isEmpty()) {
             var ignored =
                     new IndexWriter(parts.writes().unseenWrites()).create(namespace(), request.indexes, operation);

@@ -263,7 +263,7 @@ public final class PlacementCommands {
                 request.options(),
                 indexes,
                 request.key().map(CollectionPreparation::blocked));
-        boolean made = unseenCollections.createAlike(request.namespace(), definition, operation);
+        boolean made = unseenCollections.createAlike(request.namespace(), definition, request.key(), operation);
         if (!made && !indexes.isEmpty()) {
             // Left from a time when all of it was given away: the collection may have got indexes since.
             var ignored = unseenIndexes.create(request.namespace(), indexes, operation);

@@ -12,6 +12,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,5 +89,18 @@ class KeyChangeInPlaceTest {
         things.deleteOne(Filters.eq(1));
         things.deleteMany(Filters.eq("b", 8));
         assertThat(things.find()).containsExactly(Document.parse("{_id: 0, a: 1, b: 1}"));
+    }
+
+    @Test
+    void aShardWithoutChunksRebuildsAMultikeyIndexOnTheRefinedKey() {
+        MongoCollection<Document> things = prepare("multikey", REFINE, "{a: 1, b: 1}");
+        things.insertOne(Document.parse("{a: 1, b: [1, 2]}"));
+        things.updateOne(Filters.eq("a", 1), Updates.set("b", 1));
+        run("moveChunk", things, "find: {a: 1}, to: 'shard1'");
+        run(REFINE, things, "key: {a: 1, b: 1}");
+
+        run("moveChunk", things, "find: {a: 1, b: 1}, to: 'shard0'");
+
+        assertThat(things.find()).hasSize(1);
     }
 }
