@@ -23,12 +23,19 @@ public final class IndexRequests {
             Namespace namespace, ShardKey key, boolean unique, boolean enforceUniquenessCheck) {
         public static final String NAME = "_shardsvrCheckKeyIndex";
 
+        /** Lets the shard create the index of an empty collection. It travels as the comment, which older shards ignore. */
+        public static final BsonString CREATE_IF_EMPTY = new BsonString("implicitlyCreateIndex");
+
         public static CheckKeyIndexRequest parse(Fields fields) {
             return new CheckKeyIndexRequest(
                     Namespace.parse(fields.ownString()),
                     ShardKey.of(fields.requiredDocument("key").toBson()),
                     fields.bool("unique", false),
                     fields.bool("enforceUniquenessCheck", true));
+        }
+
+        public BsonDocument toBson(boolean createIfEmpty) {
+            return createIfEmpty ? toBson().append("comment", CREATE_IF_EMPTY) : toBson();
         }
 
         public BsonDocument toBson() {

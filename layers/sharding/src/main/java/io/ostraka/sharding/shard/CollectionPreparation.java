@@ -208,13 +208,10 @@ public final class CollectionPreparation {
         }
     }
 
-    /** Makes the index that a key with defaults needs, where it is missing; what the collection needs else is not looked at. */
-    void makeIndexOfDefaults(SupportingIndex index, Operation operation) {
-        if (index.key().defaults().isEmpty()) {
-            return;
-        }
+    /** Creates the index that a key with defaults needs and, if requested, the shard key index of an empty collection. */
+    void createMissingIndexes(SupportingIndex index, boolean createIfEmpty, Operation operation) {
         CollectionEntry entry = views.catalog().get(index.namespace());
-        List<IndexDefinition> missing = index.missing(Optional.of(entry), false);
+        List<IndexDefinition> missing = index.missing(Optional.of(entry), createIfEmpty && isEmpty(index.namespace()));
         if (!missing.isEmpty()) {
             indexWriter.create(index.namespace(), missing, operation);
         }

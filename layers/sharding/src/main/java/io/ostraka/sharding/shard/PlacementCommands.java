@@ -230,12 +230,14 @@ public final class PlacementCommands {
         return preparation.prepare(index, request.has(ShardingOption.UNSPLITTABLE), operation);
     }
 
-    /** Whether the collection has what another key needs. Only what a client could not make is made: the index of defaults. */
+    /** Checks that a tracked collection can take another key, and creates the indexes that are implicit. */
     private BsonDocument checkIndex(CheckKeyIndexRequest request, Operation operation) {
         SupportingIndex index = new SupportingIndex(
                 request.namespace(), request.key(), request.unique(), true, request.enforceUniquenessCheck());
         preparation.checkShardable(index, views.catalog().get(request.namespace()), operation);
-        preparation.makeIndexOfDefaults(index, operation);
+        boolean createIfEmpty = CheckKeyIndexRequest.CREATE_IF_EMPTY.equals(
+                operation.options().comment().orElse(null));
+        preparation.createMissingIndexes(index, createIfEmpty, operation);
         CollectionEntry entry = views.catalog().get(request.namespace());
         if (!index.missing(Optional.of(entry), false).isEmpty()) {
             throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());

@@ -103,4 +103,17 @@ class KeyChangeInPlaceTest {
 
         assertThat(things.find()).hasSize(1);
     }
+
+    @Test
+    void shardingAnEmptyMovedCollectionChecksItsOptionsAndCreatesTheIndex() {
+        MongoCollection<Document> things = prepare("empty", "shardCollection", "{other: 1}");
+        assertThatThrownBy(() -> run("shardCollection", things, "key: {_id: 1}, timeseries: {timeField: 't'}"))
+                .hasMessageContaining("NamespaceExists");
+        assertThatThrownBy(() -> run("shardCollection", things, "key: {a: 1}, implicitlyCreateIndex: false"))
+                .hasMessageContaining("create an index");
+
+        run("shardCollection", things, "key: {a: 1}");
+
+        assertThat(things.listIndexes()).extracting(index -> index.get("name")).contains("a_1");
+    }
 }

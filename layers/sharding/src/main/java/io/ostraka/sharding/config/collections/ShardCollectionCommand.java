@@ -260,13 +260,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             return done.get();
         }
         DatabaseRow database = services.createDatabase(request.namespace.database(), Optional.empty(), operation);
-        request.timeseries.ifPresent(series -> services.shards()
-                .call(
-                        database.primary(),
-                        new BsonDocument("create", new BsonString(request.namespace.collection()))
-                                .append("timeseries", series)
-                                .append("$db", new BsonString(request.namespace.database())),
-                        operation.deadline()));
+        ensureTimeSeries(request, database.primary(), operation);
         List<ShardId> shards = new ArrayList<>();
         shards.add(database.primary());
         for (ShardRow shard : services.catalog().shards()) {
@@ -306,6 +300,17 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
     }
 
+    /** Creates the requested time series, or throws NamespaceExists if the collection has other options. */
+    private void ensureTimeSeries(Request request, ShardId owner, Operation operation) {
+        request.timeseries.ifPresent(series -> services.shards()
+                .call(
+                        owner,
+                        new BsonDocument("create", new BsonString(request.namespace.collection()))
+                                .append("timeseries", series)
+                                .append("$db", new BsonString(request.namespace.database())),
+                        operation.deadline()));
+    }
+
     /** Another change of the collection may have ended while this one waited for it. */
     private void checkUntracked(Namespace namespace) {
         if (services.catalog().collection(namespace).isPresent()) {
@@ -340,6 +345,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 .shards()
                 .iterator()
                 .next();
+        ensureTimeSeries(request, owner, operation);
         ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
         BsonDocument unusedChecked = services.shards()
                 .call(
@@ -349,7 +355,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                                         key,
                                         request.has(ShardingOption.UNIQUE),
                                         request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
-                                .toBson(),
+                                .toBson(request.has(ShardingOption.IMPLICITLY_CREATE_INDEX)),
                         operation.deadline());
         List<StoredGlobalIndex> converted = request.conversion
                 .map(option -> StoredGlobalIndex.convert(
