@@ -183,6 +183,7 @@ final class ReshardDonor implements AutoCloseable {
         // One shard alone keeps any index unique, and has no use for the order of keys.
         SupportingIndex rules = new SupportingIndex(plan.namespace(), plan.key(), false, true, plan.splittable());
         if (plan.splittable()) {
+            rules.checkSplittable(entry);
             rules.checkCollation(entry, plan.simpleCollation());
         }
         List<IndexDefinition> missing = rules.missing(Optional.of(entry), true);

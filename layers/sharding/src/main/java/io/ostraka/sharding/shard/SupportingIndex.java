@@ -53,7 +53,7 @@ public record SupportingIndex(
     }
 
     /** Rejects a collection whose documents cannot be migrated by ranges of the key. */
-    void checkSplittable(CollectionEntry entry) {
+    public void checkSplittable(CollectionEntry entry) {
         if (entry.capped().isPresent()) {
             throw INVALID_OPTIONS.because("Capped collection '%s' cannot be sharded", namespace);
         }

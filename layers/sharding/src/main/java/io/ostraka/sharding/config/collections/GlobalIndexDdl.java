@@ -246,6 +246,15 @@ final class GlobalIndexDdl {
                 .toList();
     }
 
+    /** Earlier releases could shard a capped collection. It allows no transactions, which maintain a global index. */
+    static void checkNotCapped(ConfigServices services, CollectionRow collection, Operation operation) {
+        if (BsonBoolean.TRUE.equals(
+                shape(services, collection, operation).getDocument("options").get("capped"))) {
+            throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                    "Capped collection '%s' cannot have a global index", collection.namespace());
+        }
+    }
+
     private static BsonDocument shape(ConfigServices services, CollectionRow collection, Operation operation) {
         return services.shards()
                 .call(

@@ -118,6 +118,7 @@ final class GlobalIndexJob {
     }
 
     private void prepare() {
+        GlobalIndexDdl.checkNotCapped(services, collection, operation);
         if (!IndexDefinition.parse(RawDocument.of(index.spec())).isId()) {
             changeLocally("createIndexes", "indexes", new BsonArray(List.of(index.spec())));
         }

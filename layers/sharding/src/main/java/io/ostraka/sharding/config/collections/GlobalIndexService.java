@@ -183,6 +183,7 @@ public final class GlobalIndexService implements AutoCloseable {
                         error.code() == ErrorCode.DUPLICATE_KEY
                                 || (!converted
                                         && (error.code() == ErrorCode.TRANSACTION_TOO_LARGE
+                                                || error.code() == ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION
                                                 || error.code() == ErrorCode.OUT_OF_DISK_SPACE));
                     case READY, DROPPING, REMOVING -> false;
                 };
