@@ -67,6 +67,12 @@ record ColocationOption(Optional<Namespace> target, OptionalInt fields) {
             ColocationGroup group = ColocationGroup.of(catalog, name)
                     .orElseGet(
                             () -> new ColocationGroup(fields.orElse(sharedFields(key, other.key())), List.of(other)));
+            if (!key.placesAlike(other.key(), group.fields())
+                    && key.withHashVersion(other.key().hashVersion()).placesAlike(other.key(), group.fields())) {
+                throw ErrorCode.INVALID_OPTIONS.because(
+                        "Cannot colocate '%s' with '%s': '%s' uses the hash function of an older data format. Unshard it, drop and recreate its hashed indexes, then shard it again.",
+                        namespace, name, key.hashVersion().compareTo(other.key().hashVersion()) < 0 ? namespace : name);
+            }
             if (fields.orElse(group.fields()) != group.fields() || !key.placesAlike(other.key(), group.fields())) {
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "Cannot colocate key %s with key %s of '%s' on %d field(s). Both need that many, hashed alike and without defaults.",
