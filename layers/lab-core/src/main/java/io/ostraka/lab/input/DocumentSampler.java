@@ -136,8 +136,8 @@ public final class DocumentSampler {
         for (RawCursor field = document.cursor(); field.next(); ) {
             if (field.isDocument()) {
                 reduced.put(field.name(), reduce(field.document(), prefix + field.name() + "."));
-            } else if (field.isArray() || field.type() == BsonType.REGULAR_EXPRESSION) {
-                markUnusable(prefix + field.name(), field.isArray() ? "an array" : "a regular expression");
+            } else if (field.isArray()) {
+                markUnusable(prefix + field.name(), "an array");
                 reduced.put(field.name(), new BsonArray());
             } else if (field.type() == BsonType.BINARY
                     && isRandomlyEncrypted(field.value().asBinary())) {

@@ -145,6 +145,12 @@ class AdviceTest {
     }
 
     @Test
+    void acceptsAKeyThatHoldsARegularExpression() throws IOException {
+        LabRun run = analyze(i -> "tag: " + (i % 2 == 0 ? "/a" + random.nextInt() + "/" : i), i -> find("tag: " + i));
+        assertThat(run.bestKey()).startsWith("{tag: ");
+    }
+
+    @Test
     void jumboChunksDependOnTheProjectedSize() throws IOException {
         assertThat(analyze(i -> "a: " + i % 100, _ -> find("a: 1"), "--key", "{a: 1}", "--size", "10GB")
                         .problems("{a: 1}"))
