@@ -89,6 +89,7 @@ class KeyChangeInPlaceTest {
         things.deleteOne(Filters.eq(1));
         things.deleteMany(Filters.eq("b", 8));
         assertThat(things.find()).containsExactly(Document.parse("{_id: 0, a: 1, b: 1}"));
+        things.drop(); // A multikey index would fail the shared cluster's consistency check.
     }
 
     @Test
