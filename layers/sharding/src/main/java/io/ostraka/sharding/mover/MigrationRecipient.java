@@ -80,6 +80,9 @@ final class MigrationRecipient extends CopyStream {
     private int batchesSinceStored;
     private volatile boolean reachesDonor;
 
+    /** By this time, the running request would have failed if the donor did not reply to heartbeats. */
+    private volatile Optional<Deadline> requestFailsBy = Optional.empty();
+
     /** When everything was here, or -1. */
     private volatile long drainedNanos = -1;
 
@@ -236,19 +239,21 @@ final class MigrationRecipient extends CopyStream {
 
     @Override
     protected RawDocument call(BsonDocument command, Operation operation) {
+        requestFailsBy = Optional.of(Deadline.in(parts.clock(), parts.limits().callMillis()));
         try {
             RawDocument reply = parts.call(request.donor, command, operation);
             reachesDonor = true;
             return reply;
         } catch (CommandException error) {
             reachesDonor = false;
+            requestFailsBy = Optional.empty();
             throw error;
         }
     }
 
-    /** Returns whether the last completed request to the donor succeeded. */
+    /** Returns whether the last completed request to the donor succeeded, or a slow reply is arriving. */
     boolean reachesDonor() {
-        return reachesDonor;
+        return reachesDonor || requestFailsBy.filter(Deadline::hasPassed).isPresent();
     }
 
     @Override
