@@ -47,6 +47,19 @@ public final class CommitRequests {
         }
     }
 
+    /** Router to first participant: reports that an internal transaction is still running. */
+    public record KeepAliveRequest(TransactionId id) {
+        public static final String NAME = "_shardsvrKeepTransactionAlive";
+
+        public static KeepAliveRequest parse(Fields fields) {
+            return new KeepAliveRequest(TransactionId.parse(fields.requiredOwnDocument()));
+        }
+
+        public RawDocument toRaw() {
+            return new RawBuilder().put(NAME, id.toRaw()).build();
+        }
+    }
+
     /** Coordinator to participant: requests a vote. */
     public record PrepareRequest(TransactionId id, ShardId coordinator) {
         public static final String NAME = "prepareTransaction";

@@ -68,6 +68,15 @@ public final class CommitDecisions {
         return Duration.ofNanos(transactions.lifetimeNanos());
     }
 
+    /** Returns the time that other shards get to replicate what an internal transaction took from this one. */
+    public Duration transferTime(TransactionId id) {
+        return Duration.ofNanos(transactions
+                .findOpen(id)
+                .filter(Transaction::isInternal)
+                .map(Transactions::slowTransferNanos)
+                .orElse(0L));
+    }
+
     /** Commits this shard's changes and stores the decision in one write, whose cluster time is the commit time. */
     public Decision commit(
             TransactionId id, List<ShardId> participants, BsonTimestamp lastPrepare, Operation operation) {

@@ -102,6 +102,7 @@ public final class Transaction {
     private int overlaid;
     private volatile long activeNanos;
     private volatile boolean coordinating;
+    private volatile long heartbeatNanos;
     private volatile int largestReplyBytes;
     private boolean failed;
     private Optional<Conflict> conflict = Optional.empty();
@@ -123,6 +124,7 @@ public final class Transaction {
         }
         proposer = parts.proposer();
         activeNanos = startedNanos;
+        heartbeatNanos = startedNanos;
         this.locks = locks;
         locks.markTransaction();
         if (!isInternal()) {
@@ -171,6 +173,16 @@ public final class Transaction {
 
     void markActive(long nanos) {
         activeNanos = nanos;
+        keepAlive(nanos);
+    }
+
+    /** When the last statement ended or the router's last heartbeat arrived. */
+    long heartbeatNanos() {
+        return heartbeatNanos;
+    }
+
+    void keepAlive(long nanos) {
+        heartbeatNanos = nanos;
     }
 
     /** Whether this shard has started two-phase commit. Its coordinator then ends the transaction. */

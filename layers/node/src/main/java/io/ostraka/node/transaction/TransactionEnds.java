@@ -36,6 +36,13 @@ public final class TransactionEnds {
         return new CommitDecisions(parts, transactions, this);
     }
 
+    /** Delays the expiry of an internal transaction whose router is still running it. */
+    public void keepAlive(TransactionId id) {
+        transactions
+                .findOpen(id)
+                .ifPresent(transaction -> transaction.keepAlive(parts.clock().nanos()));
+    }
+
     /** Makes a transaction durable until it is decided, and returns its prepare time. */
     public BsonTimestamp prepare(Optional<ShardId> coordinator, Operation operation) {
         writer.createCollections(operation);

@@ -46,6 +46,9 @@ public final class Transactions {
     /** Time for a reply to reach the router, and for its contents to reach other shards: 4 s per MB. */
     private static final long TRANSFER_NANOS_PER_BYTE = 4_000;
 
+    /** The transfer time while the router sends heartbeats: 100 s per MB. It has a limit because expiry ends deadlocks. */
+    private static final long SLOW_TRANSFER_NANOS_PER_BYTE = 100_000;
+
     private record Running(Operation operation, Transaction transaction) {}
 
     private final Map<RawDocument, Transaction> open = new ConcurrentHashMap<>();
@@ -344,8 +347,9 @@ public final class Transactions {
                 continue;
             }
             if (transaction.isInternal()) {
-                if (nowNanos - transaction.activeNanos()
-                        > INTERNAL_IDLE_NANOS + TRANSFER_NANOS_PER_BYTE * transaction.largestReplyBytes()) {
+                if (nowNanos - transaction.activeNanos() > INTERNAL_IDLE_NANOS + slowTransferNanos(transaction)
+                        || nowNanos - transaction.heartbeatNanos()
+                                > INTERNAL_IDLE_NANOS + TRANSFER_NANOS_PER_BYTE * transaction.largestReplyBytes()) {
                     var _ = abortIfIdle(transaction);
                 }
             } else if (nowNanos - transaction.startedNanos() > lifetimeNanos) {
@@ -356,6 +360,10 @@ public final class Transactions {
                                 TimeUnit.NANOSECONDS.toSeconds(lifetimeNanos)));
             }
         }
+    }
+
+    static long slowTransferNanos(Transaction transaction) {
+        return SLOW_TRANSFER_NANOS_PER_BYTE * transaction.largestReplyBytes();
     }
 
     /** Aborts the open transactions that keep a range from migrating. */

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** A transaction that a router runs for a write outside a transaction. Closing it without a commit aborts it. */
@@ -12,6 +13,7 @@ public final class InternalTransaction implements AutoCloseable {
     private final RoutedTransactions registry;
     private final RoutedTransaction transaction;
     private final Operation operation;
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     InternalTransaction(RoutedTransactions registry, RoutedTransaction transaction, Operation operation) {
         this.registry = registry;
@@ -22,6 +24,11 @@ public final class InternalTransaction implements AutoCloseable {
     /** The operation under which to send the statements. */
     public Operation operation() {
         return operation;
+    }
+
+    /** Keeps the transaction from expiring during a slow transfer, until it is closed. */
+    public void keepAlive() {
+        registry.committer().keepAlive(transaction, closed);
     }
 
     /** Declares that several shards will lock existing documents at once. Queuing for those locks could deadlock. */
@@ -48,6 +55,7 @@ public final class InternalTransaction implements AutoCloseable {
 
     @Override
     public void close() {
+        closed.complete(true);
         registry.committer().abortImplicitly(transaction, "abort");
         registry.releaseInternal(transaction);
     }

@@ -3,6 +3,7 @@ package io.ostraka.router.transaction;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.command.transaction.CommitRequests.CoordinateCommitRequest;
+import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** Commits and aborts transactions. Only a transaction that wrote to several shards needs two-phase commit. */
@@ -28,6 +30,9 @@ import org.jspecify.annotations.NullMarked;
 public final class TransactionCommitter {
     /** A participant that misses an abort ends the transaction at its lifetime limit. */
     private static final long ABORT_TIMEOUT_MILLIS = 3_000;
+
+    private static final long HEARTBEAT_INTERVAL_NANOS = 2_000_000_000;
+    private static final long HEARTBEAT_TIMEOUT_MILLIS = 2_000;
 
     private final Shards shards;
     private final Threads threads;
@@ -39,6 +44,29 @@ public final class TransactionCommitter {
         this.threads = threads;
         this.counters = counters;
         this.clock = clock;
+    }
+
+    /** Sends heartbeats to the first participant, which is idle while a large document travels from it. */
+    void keepAlive(RoutedTransaction transaction, CompletableFuture<?> closed) {
+        Thread.ofVirtual().name("transaction-heartbeat").start(() -> {
+            Operation waiting = Operation.ofProcess(KeepAliveRequest.NAME, "admin", Deadline.never(clock));
+            while (!waiting.waitFor(closed, HEARTBEAT_INTERVAL_NANOS) && transaction.state() == State.OPEN) {
+                transaction.participants().stream()
+                        .findFirst()
+                        .ifPresent(shard -> sendHeartbeat(shard, transaction.id()));
+            }
+        });
+    }
+
+    private void sendHeartbeat(ShardId shard, TransactionId id) {
+        Operation operation =
+                Operation.ofProcess(KeepAliveRequest.NAME, "admin", Deadline.in(clock, HEARTBEAT_TIMEOUT_MILLIS));
+        try {
+            var _ = shards.get(shard, operation)
+                    .run("admin", new KeepAliveRequest(id).toRaw(), Map.of(), true, operation);
+        } catch (CommandException _) {
+            // The reply can wait behind the document, and earlier releases lack the command.
+        }
     }
 
     /** Commits a transaction of this router. NoSuchTransaction means that it has aborted. Idempotent. */

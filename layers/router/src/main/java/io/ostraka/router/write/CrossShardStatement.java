@@ -80,6 +80,7 @@ public final class CrossShardStatement {
     public Optional<RawDocument> runInTransaction(ShardRequest statement, Operation operation) {
         Optional<PlacementVersion> before = cachedVersion(operation);
         try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
+            transaction.keepAlive();
             RawDocument reply;
             try {
                 reply = send(statement, transaction.operation());

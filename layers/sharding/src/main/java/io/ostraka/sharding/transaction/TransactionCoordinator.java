@@ -134,7 +134,8 @@ final class TransactionCoordinator {
 
     /** Returns the latest prepare time. */
     private BsonTimestamp prepare(CoordinateCommitRequest request, Operation operation) {
-        long timeoutMillis = prepareTimeoutMillis();
+        long timeoutMillis =
+                prepareTimeoutMillis() + decisions.transferTime(request.id()).toMillis();
         Deadline deadline = operation.deadline().atMost(timeoutMillis);
         try {
             return Collections.max(shards

@@ -1,8 +1,11 @@
 package io.ostraka.sharding.transaction;
 
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.transaction.CommitRequests.CoordinateCommitRequest;
 import io.ostraka.command.transaction.CommitRequests.DecisionRequest;
+import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.command.transaction.CommitRequests.OutcomeRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
@@ -110,6 +113,11 @@ public final class TransactionService implements AutoCloseable {
 
     public List<Command<?>> commands() {
         return List.of(
+                CommandSpec.internal(KeepAliveRequest.NAME, CommandRequirements.Kind.CONTROL, KeepAliveRequest::parse)
+                        .handleRaw((request, _) -> {
+                            parts.participant().keepAlive(request.id());
+                            return RawDocument.EMPTY;
+                        }),
                 TransactionCommands.internal(
                         CoordinateCommitRequest.NAME,
                         CoordinateCommitRequest::parse,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
@@ -87,11 +88,33 @@ class SlowOperationsTest {
     }
 
     @Test
-    void shardKeyUpdateMovesALargeDocument() throws Exception {
+    @Tag("long")
+    void shardKeyUpdateExpiresWithoutTheRoutersHeartbeats() throws Exception {
+        simulate(() -> {
+            insert("c", 1, "x".repeat(1_000_000));
+            network.slowLargeReplies(Duration.ofSeconds(50));
+            network.observe(frame -> {
+                if (new String(frame, StandardCharsets.ISO_8859_1).contains(KeepAliveRequest.NAME)) {
+                    scheduler.pause(Duration.ofSeconds(30).toNanos());
+                }
+            });
+            assertThatThrownBy(() ->
+                            run("d", "{findAndModify: 'c', query: {k: 0}, update: {$set: {k: 101}}, " + SESSION + "}"))
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.WRITE_CONFLICT));
+            assertThat(count("c", "{k: 0}")).isEqualTo(1);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 8", "160, 0", "0, 160"})
+    @Tag("long")
+    void shardKeyUpdateMovesALargeDocument(int transferSeconds, int commitSeconds) throws Exception {
         simulate(() -> {
             insert("c", 1, "x".repeat(4_000_000));
-            network.slowLargeReplies(Duration.ofSeconds(8));
-            world.slowLargeWrites(1, Duration.ofSeconds(8));
+            network.slowLargeReplies(Duration.ofSeconds(transferSeconds));
+            world.slowLargeWrites(1, Duration.ofSeconds(commitSeconds));
             run("d", "{update: 'c', updates: [{q: {k: 0}, u: {$set: {k: 101}}}], " + SESSION + "}");
             assertThat(count("c", "{k: 101}")).isEqualTo(1);
         });
@@ -131,6 +154,17 @@ class SlowOperationsTest {
             world.slowLargeWrites(1, Duration.ofSeconds(commitSeconds));
             run("admin", "{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}");
             assertThat(count("c", "{}")).isEqualTo(3);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void migrationWaitsForASlowFirstBatchOfSessions() throws Exception {
+        simulate(() -> {
+            insert("c", 1, LARGE);
+            run("d", "{findAndModify: 'c', query: {k: 0}, remove: true, " + SESSION + "}");
+            network.slowLargeReplies(Duration.ofSeconds(200));
+            run("admin", "{moveChunk: 'd.c', find: {k: 0}, to: 'shard1'}");
         });
     }
 
@@ -327,7 +361,7 @@ class SlowOperationsTest {
         simulate(() -> {
             insert("c", 1, "x".repeat(4_000_000));
             run("d", "{createIndexes: 'c', indexes: [{key: {u: 1}, name: 'u', global: true}]}");
-            network.slowLargeReplies(Duration.ofSeconds(8));
+            network.slowLargeReplies(Duration.ofSeconds(160));
             run("d", "{findAndModify: 'c', query: {k: 0}, update: {$inc: {u: 1}}}");
             assertThat(count("c", "{u: 1}")).isEqualTo(1);
         });
