@@ -54,7 +54,3 @@ when { collMod: "series", expireAfterSeconds: "never" }
 fails InvalidOptions
 when { collMod: "twins", expireAfterSeconds: 5 }
 fails InvalidOptions
-when { create: "metrics", timeseries: { timeField: "t", metaField: "m" } }
-then { ok: 1 }
-when { collMod: "metrics", index: { name: "m_1_t_1", prepareUnique: true } }
-fails InvalidOptions

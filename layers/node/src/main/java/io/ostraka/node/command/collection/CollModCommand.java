@@ -79,7 +79,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                 entry -> options(request, entry),
                 request.index()
                         .map(change -> new CollectionWriter.IndexChange(
-                                entry -> findModifiable(entry, change),
+                                entry -> find(entry, change),
                                 definition -> {
                                     checked.ifPresent(scanned -> checkNotModified(scanned, definition));
                                     return changed(definition, change);
@@ -105,7 +105,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
     private IndexDefinition checkConvertible(Namespace namespace, CollModRequest.Index wanted, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             CollectionEntry entry = opened.view().catalog().get(namespace);
-            IndexEntry index = findModifiable(entry, wanted);
+            IndexEntry index = find(entry, wanted);
             if (index.isUnique()) {
                 return index.definition();
             }
@@ -178,18 +178,6 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
         BsonDocument command = operation.request().toBson();
         command.keySet().removeIf(name -> Fields.isGeneric(name) || name.equals("collectionUUID"));
         return command;
-    }
-
-    private static IndexEntry findModifiable(CollectionEntry entry, CollModRequest.Index change) {
-        IndexEntry index = find(entry, change);
-        if (entry.isTimeSeries()
-                && !index.isUnique()
-                && (change.unique() || change.prepareUnique().orElse(false))) {
-            throw INVALID_OPTIONS.because(
-                    "collMod cannot make index '%s' unique: %s is a time series collection",
-                    index.name(), entry.namespace());
-        }
-        return index;
     }
 
     private static IndexEntry find(CollectionEntry entry, CollModRequest.Index wanted) {
