@@ -434,7 +434,12 @@ class OversizedInputTest extends SmallServersFixture {
             RawDocument request = RawDocument.of(command(json).append("maxTimeMS", new BsonInt32(10_000)));
             Callable<RawDocument> send = () -> {
                 try (WireClient reader = new WireClient(host, "reader")) {
-                    return reader.send(request);
+                    RawDocument reply = reader.send(request);
+                    if (reply.find("cursor") != null) {
+                        // An open cursor would keep tens of megabytes from later tests.
+                        close(reader, reply.find("cursor").document());
+                    }
+                    return reply;
                 }
             };
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
