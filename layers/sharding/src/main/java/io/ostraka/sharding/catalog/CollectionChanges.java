@@ -405,7 +405,7 @@ public final class CollectionChanges {
     }
 
     /**
-     * Gives a collection that is wholly on one shard another form: one chunk there, versions begin anew, zones go.
+     * Gives a collection that is wholly on one shard another form: one chunk there, with new versions. Zone ranges stay.
      *
      * @return false, and nothing is changed, if some chunk is elsewhere
      * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now; 338 while a copy of it is made
@@ -442,10 +442,6 @@ public final class CollectionChanges {
                     catalog.store().tick());
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, whole.toBson()));
             changes.add(catalog.history().of(namespace, uuid, List.of(shard)));
-            for (BsonDocument tag :
-                    catalog.store().find("tags", new BsonDocument("ns", new BsonString(namespace.toString())))) {
-                changes.add(new CatalogStore.Change.Delete("tags", tag.get("_id")));
-            }
             changes.add(catalog.changelog()
                     .change(
                             form.unsplittable() ? "unshardCollection" : "shardCollection.end",

@@ -233,8 +233,11 @@ public final class Reshardings {
             chunks.forEach(chunk -> changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, chunk.toBson())));
             BsonDocument ofCollection =
                     new BsonDocument("ns", new BsonString(plan.namespace().toString()));
-            for (BsonDocument tag : catalog.store().find("tags", ofCollection)) {
-                changes.add(new CatalogStore.Change.Delete("tags", tag.get("_id")));
+            // The zone ranges of an unsharded collection are for its future shard key.
+            if (plan.purpose() != ReshardPlan.Purpose.MOVE) {
+                for (BsonDocument tag : catalog.store().find("tags", ofCollection)) {
+                    changes.add(new CatalogStore.Change.Delete("tags", tag.get("_id")));
+                }
             }
             changes.add(catalog.history().of(plan.namespace(), plan.newUuid(), plan.recipients()));
             plan.zones().forEach(zone -> changes.add(new CatalogStore.Change.Put("tags", zone)));

@@ -33,7 +33,6 @@ import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.ChunkQueries;
-import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.GlobalIndexService;
@@ -340,8 +339,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
-        ShardCollectionCommand sharding =
-                new ShardCollectionCommand(services, zones, globalIndexes, new Colocation(services, moves));
+        ShardCollectionCommand sharding = new ShardCollectionCommand(services, zones, globalIndexes, moves);
         all.add(sharding);
         ReshardCommands resharding = new ReshardCommands(services);
         all.add(new SetShardKeyCommand(services, sharding, resharding));

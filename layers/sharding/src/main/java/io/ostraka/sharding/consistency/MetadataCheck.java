@@ -93,7 +93,9 @@ public final class MetadataCheck {
         } else {
             routing(row, key, chunks);
         }
-        zones(row, key);
+        if (!unsplittable) {
+            zones(row, key);
+        }
         shards(row, uuid, unsplittable, chunks);
     }
 

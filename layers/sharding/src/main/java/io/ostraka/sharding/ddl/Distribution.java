@@ -99,7 +99,7 @@ public final class Distribution {
      * @param shards all of them, the one of the database first
      * @return chunks that meet end to end
      */
-    static List<ReshardPlan.Part> first(
+    public static List<ReshardPlan.Part> first(
             ShardKey key, int chunks, List<Home> homes, boolean presplit, List<ShardId> shards) {
         List<BsonDocument> equal = InitialChunks.bounds(key, chunks);
         if (homes.isEmpty()) {

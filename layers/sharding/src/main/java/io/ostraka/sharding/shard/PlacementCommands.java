@@ -46,6 +46,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -242,7 +243,8 @@ public final class PlacementCommands {
         if (!index.missing(Optional.of(entry), false).isEmpty()) {
             throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());
         }
-        return new BsonDocument();
+        return new BsonDocument(
+                CheckKeyIndexRequest.EMPTY, BsonBoolean.valueOf(preparation.isEmpty(request.namespace())));
     }
 
     private BsonDocument create(CreateCollectionRequest request, Operation operation) {

@@ -117,4 +117,48 @@ class KeyChangeInPlaceTest {
 
         assertThat(things.listIndexes()).extracting(index -> index.get("name")).contains("a_1");
     }
+
+    @Test
+    void anEmptyMovedCollectionGetsItsInitialChunks() {
+        MongoCollection<Document> things = prepare("hashed", "shardCollection", "{other: 1}");
+
+        run("shardCollection", things, "key: {a: 'hashed'}, numInitialChunks: 30");
+
+        assertThat(admin.chunks("key_in_place.hashed")).hasSize(30);
+        assertThat(admin.owners("key_in_place.hashed")).contains("shard0", "shard1", "shard2");
+    }
+
+    @Test
+    void zoneRangesSurviveAMoveAndPlaceTheInitialChunks() {
+        MongoCollection<Document> things = database.getCollection("zoned");
+        String range = "min: {a: %d, b: {$minKey: 1}}, max: {a: %d, b: {$minKey: 1}}, zone: 'in_place'";
+        String presplit = "key: {a: 1, b: 'hashed'}, presplitHashedZones: true";
+        admin.run("{addShardToZone: 'shard0', zone: 'in_place'}");
+        admin.run("{addShardToZone: 'shard2', zone: 'in_place'}");
+        try {
+            run("updateZoneKeyRange", things, range.formatted(0, 1));
+            prepare("zoned", "shardCollection", "{a: 1, b: 'hashed'}").insertOne(new Document());
+            run("updateZoneKeyRange", things, range.formatted(1, 2));
+            assertThat(database.runCommand(new Document("checkMetadataConsistency", "zoned"))
+                            .toJson())
+                    .doesNotContain("CorruptedZoneShardKey");
+            assertThatThrownBy(() -> run("shardCollection", things, "key: {_id: 1}"))
+                    .hasMessageContaining("does not match shard key");
+            assertThatThrownBy(() -> run("shardCollection", things, presplit))
+                    .hasMessageContaining("requires an empty collection");
+            things.deleteMany(new Document());
+
+            run("shardCollection", things, presplit);
+
+            assertThat(admin.config("tags").find(Filters.eq("ns", "key_in_place.zoned")))
+                    .hasSize(2);
+            assertThat(admin.chunks("key_in_place.zoned").subList(1, 5))
+                    .extracting(chunk -> chunk.getString("shard"))
+                    .containsExactlyInAnyOrder("shard0", "shard0", "shard2", "shard2");
+        } finally {
+            things.drop();
+            admin.run("{removeShardFromZone: 'shard0', zone: 'in_place'}");
+            admin.run("{removeShardFromZone: 'shard2', zone: 'in_place'}");
+        }
+    }
 }

@@ -6,8 +6,10 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -16,10 +18,12 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -36,17 +40,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts chunk migrations for users, the auto-splitter and the balancer.
  */
 public final class ChunkMigrations {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkMigrations.class);
+
     /** How long a shard may take to say how many bytes it holds. */
     private static final long SIZES_MILLIS = 30_000;
 
@@ -151,6 +160,49 @@ public final class ChunkMigrations {
                     MigrationRunner.Outcome unused = await(other, operation);
                 }
             }
+        }
+    }
+
+    /**
+     * Splits and migrates the single chunk of a newly sharded collection. After a failure the collection is still sharded, and
+     * the balancer distributes it.
+     */
+    public void distribute(Namespace namespace, UUID uuid, List<ReshardPlan.Part> chunks, Operation operation) {
+        Optional<Generation> generation = services.catalog()
+                .collection(namespace)
+                .filter(row -> row.uuid().equals(uuid))
+                .map(CollectionRow::generation);
+        if (generation.isEmpty()) {
+            return;
+        }
+        try {
+            int next = 0;
+            while (next < chunks.size()) {
+                ReshardPlan.Part first = chunks.get(next);
+                List<BsonDocument> points = new ArrayList<>();
+                while (next < chunks.size()
+                        && points.size() < ChunkSplits.MAX_POINTS
+                        && chunks.get(next).shard().equals(first.shard())) {
+                    points.add(chunks.get(next++).min());
+                }
+                if (next < chunks.size()) {
+                    var _ = services.splits()
+                            .split(
+                                    namespace,
+                                    generation,
+                                    List.of(chunks.get(next).min()));
+                }
+                moveWhenFree(namespace, first.min(), chunks.get(next - 1).max(), first.shard(), false, operation);
+                var _ = services.splits().split(namespace, generation, points);
+            }
+        } catch (CommandException e) {
+            operation.checkAlive();
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_962,
+                    "Could not distribute the initial chunks of {namespace}: {reason}",
+                    namespace,
+                    e.getMessage());
         }
     }
 

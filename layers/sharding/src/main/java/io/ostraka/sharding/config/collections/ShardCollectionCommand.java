@@ -22,8 +22,10 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -133,15 +136,17 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private final ConfigServices services;
     private final Zones zones;
+    private final ChunkMigrations moves;
     private final Colocation colocation;
     private final GlobalIndexService globalIndexes;
 
     public ShardCollectionCommand(
-            ConfigServices services, Zones zones, GlobalIndexService globalIndexes, Colocation colocation) {
+            ConfigServices services, Zones zones, GlobalIndexService globalIndexes, ChunkMigrations moves) {
         super(ShardingSpecs.SHARD_COLLECTION.forwarded().withParser(ShardCollectionCommand::parseRequest));
         this.services = services;
         this.zones = zones;
-        this.colocation = colocation;
+        this.moves = moves;
+        colocation = new Colocation(services, moves);
         this.globalIndexes = globalIndexes;
     }
 
@@ -249,10 +254,12 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     private RawDocument once(Request request, Optional<CollectionRow> existing, Operation operation) {
         if (existing.isPresent() && existing.get().isUnsplittable()) {
             // No index may go between the look at it and the change of the key.
-            Void unused = services.driver().whileStill(request.namespace.toString(), operation.deadline(), () -> {
-                shardWhereItIs(request, existing.get(), operation);
-                return null;
-            });
+            List<ReshardPlan.Part> chunks = services.driver()
+                    .whileStill(
+                            request.namespace.toString(),
+                            operation.deadline(),
+                            () -> shardWhereItIs(request, existing.get(), operation));
+            moves.distribute(request.namespace, existing.get().uuid(), chunks, operation);
             return RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString())));
         }
         Optional<RawDocument> done = alreadyDone(request);
@@ -261,13 +268,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         DatabaseRow database = services.createDatabase(request.namespace.database(), Optional.empty(), operation);
         ensureTimeSeries(request, database.primary(), operation);
-        List<ShardId> shards = new ArrayList<>();
-        shards.add(database.primary());
-        for (ShardRow shard : services.catalog().shards()) {
-            if (!shard.id().equals(database.primary()) && !shard.draining()) {
-                shards.add(shard.id());
-            }
-        }
+        List<ShardId> shards = eligibleShards(database.primary());
         // An empty collection starts with its leader's chunks, apart from those on draining shards.
         List<Distribution.Home> colocated = group(request).stream()
                 .flatMap(group -> group.placement(services.catalog(), request.namespace, request.key).stream())
@@ -298,6 +299,17 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             // Another router may have asked at the same time and come first.
             return alreadyDone(request).orElseThrow(() -> e);
         }
+    }
+
+    /** Returns the collection's current shard, then the others that can receive chunks. */
+    private List<ShardId> eligibleShards(ShardId owner) {
+        List<ShardId> shards = new ArrayList<>(List.of(owner));
+        for (ShardRow shard : services.catalog().shards()) {
+            if (!shard.id().equals(owner) && !shard.draining()) {
+                shards.add(shard.id());
+            }
+        }
+        return shards;
     }
 
     /** Creates the requested time series, or throws NamespaceExists if the collection has other options. */
@@ -336,8 +348,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString()))));
     }
 
-    /** A collection that was moved away from its database's primary is sharded on the shard where it is, as one chunk. */
-    private void shardWhereItIs(Request request, CollectionRow row, Operation operation) {
+    /** Shards a moved collection as one chunk on its current shard. Returns the chunks into which to distribute it, if any. */
+    private List<ReshardPlan.Part> shardWhereItIs(Request request, CollectionRow row, Operation operation) {
         ShardId owner = services.catalog()
                 .table(request.namespace)
                 .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
@@ -345,9 +357,10 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 .shards()
                 .iterator()
                 .next();
+        List<ReshardPlan.Part> chunks = chunksOfMoved(request, owner);
         ensureTimeSeries(request, owner, operation);
         ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
-        BsonDocument unusedChecked = services.shards()
+        BsonDocument checked = services.shards()
                 .call(
                         owner,
                         new CheckKeyIndexRequest(
@@ -357,6 +370,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                                         request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
                                 .toBson(request.has(ShardingOption.IMPLICITLY_CREATE_INDEX)),
                         operation.deadline());
+        if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES)
+                && BsonBoolean.FALSE.equals(checked.get(CheckKeyIndexRequest.EMPTY))) {
+            throw INVALID_OPTIONS.because(
+                    "presplitHashedZones requires an empty collection, but '%s' has documents", request.namespace);
+        }
         List<StoredGlobalIndex> converted = request.conversion
                 .map(option -> StoredGlobalIndex.convert(
                         request.namespace,
@@ -385,6 +403,28 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         BsonDocument unusedRefreshed = services.shards()
                 .call(owner, new RefreshPlacementRequest(request.namespace, false).toBson(), operation.deadline());
+        // Chunks cannot migrate until the converted indexes are built.
+        return converted.isEmpty() && BsonBoolean.TRUE.equals(checked.get(CheckKeyIndexRequest.EMPTY))
+                ? chunks
+                : List.of();
+    }
+
+    private List<ReshardPlan.Part> chunksOfMoved(Request request, ShardId owner) {
+        if (group(request).isPresent()) {
+            return List.of(); // It follows its leader.
+        }
+        List<ShardId> shards = eligibleShards(owner);
+        List<Distribution.Home> homes = homes(request);
+        if (homes.isEmpty()) {
+            // Each shard then gets adjacent chunks, which take one migration.
+            homes = List.of(new Distribution.Home(request.key.lowestBound(), request.key.highestBound(), shards));
+        }
+        return Distribution.first(
+                request.key,
+                chunks(request, shards.size()),
+                homes,
+                request.has(ShardingOption.PRESPLIT_HASHED_ZONES),
+                shards);
     }
 
     /** Where the zones that were made before want their ranges. */

@@ -156,8 +156,10 @@ public final class ZoneCommands {
     }
 
     private Bounds bounds(RangeRequest request) {
-        Optional<ShardKey> key =
-                services.catalog().collection(request.namespace).map(CollectionRow::key);
+        Optional<ShardKey> key = services.catalog()
+                .collection(request.namespace)
+                .filter(row -> !row.isUnsplittable())
+                .map(CollectionRow::key);
         BsonDocument min = key.map(known -> complete(known, request.min)).orElse(request.min);
         BsonDocument max = key.map(known -> complete(known, request.max)).orElse(request.max);
         if (!new ArrayList<>(min.keySet()).equals(new ArrayList<>(max.keySet())) || min.isEmpty()) {

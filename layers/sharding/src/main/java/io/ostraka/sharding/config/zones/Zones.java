@@ -103,6 +103,9 @@ public final class Zones {
                 zones.add(new Zone(
                         range(collection.key(), row), row.getString("tag").getValue()));
             } catch (CommandException | IllegalStateException e) {
+                if (collection.isUnsplittable()) {
+                    continue; // The range is for its future shard key.
+                }
                 LogEvent.log(
                         LOG.atWarn(),
                         20_000_049,
