@@ -2,6 +2,7 @@ package io.ostraka.node.crud;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -47,7 +48,7 @@ public final class Inserter {
 
     private record Ready(int index, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
 
-    private record InFlight(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, int documents) {}
+    private record InFlight(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, int documents, int end) {}
 
     private final WriteParts parts;
     private final Transactions transactions;
@@ -79,6 +80,12 @@ public final class Inserter {
         return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));
     }
 
+    /** Whether an error leaves no write in doubt and is not retried by drivers. Throws if the operation was interrupted. */
+    public static boolean isRejection(CommandException error, Operation operation) {
+        operation.checkAlive();
+        return error.code().kind() == ErrorCode.Kind.USER && !RetryLabels.isRetryable(error.code());
+    }
+
     /** The state of one insert command. Not thread-safe. */
     private final class Run {
         private final Namespace namespace;
@@ -91,6 +98,9 @@ public final class Inserter {
         private int inserted;
         private Optional<RawDocument> last = Optional.empty();
         private int next;
+        /** Every document before this index is stored or has an error. */
+        private int settled;
+
         private long bytes; // Counts only inserted documents.
         private boolean stopped;
         private @Nullable InFlight inFlight;
@@ -110,6 +120,24 @@ public final class Inserter {
         }
 
         void all() {
+            try {
+                insertGroups();
+            } catch (CommandException error) {
+                if (inserted == 0 || settled == documents.size() || !isRejection(error, operation)) {
+                    throw error;
+                }
+                // A router would report a command error for the stored documents too.
+                errors.removeIf(each -> each.index() >= settled);
+                failFrom(settled, error);
+            }
+            errors.sort(Comparator.comparingInt(WriteError::index));
+        }
+
+        private void failFrom(int first, CommandException error) {
+            errors.addAll(WriteError.ofRemaining(first, documents.size(), ordered, error));
+        }
+
+        private void insertGroups() {
             while (next < documents.size() && !stopped) {
                 operation.checkAlive();
                 try {
@@ -120,14 +148,10 @@ public final class Inserter {
                         throw stale;
                     }
                     // Some documents are stored, so the router must resend only the rest.
-                    int last = ordered ? next : documents.size() - 1;
-                    for (int index = next; index <= last; index++) {
-                        errors.add(new WriteError(index, stale));
-                    }
+                    failFrom(next, stale);
                     stopped = true;
                 }
             }
-            errors.sort(Comparator.comparingInt(WriteError::index));
         }
 
         private void awaitInFlight() {
@@ -136,6 +160,7 @@ public final class Inserter {
             if (previous != null) {
                 parts.proposer().await(previous.locks, previous.fate, previous.changes, operation);
                 inserted += previous.documents;
+                settled = previous.end;
             }
         }
 
@@ -239,11 +264,13 @@ public final class Inserter {
                 recorded.session().addTo(changes, collection.uuid(), locks);
                 proposed = true;
                 if (count > 0 && !moreToEvict && !stopped && next < documents.size()) {
-                    inFlight = new InFlight(locks, parts.proposer().submit(locks, changes, operation), changes, count);
+                    inFlight = new InFlight(
+                            locks, parts.proposer().submit(locks, changes, operation), changes, count, next);
                     return true;
                 }
                 parts.proposer().propose(locks, changes, operation);
                 inserted += count;
+                settled = next;
                 if (moreToEvict) {
                     parts.capped().trim(collection, operation);
                 }

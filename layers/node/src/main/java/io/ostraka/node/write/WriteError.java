@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RetainedErrors;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -40,5 +41,12 @@ public record WriteError(int index, RawDocument fields, List<String> labels) {
 
     public RawDocument toDocument() {
         return new RawBuilder().put("index", index).elements(fields).build();
+    }
+
+    /** Fails a batch from an index on. An ordered batch reports only its first error. */
+    public static List<WriteError> ofRemaining(int first, int size, boolean ordered, CommandException error) {
+        return IntStream.range(first, ordered ? first + 1 : size)
+                .mapToObj(index -> new WriteError(index, error))
+                .toList();
     }
 }

@@ -16,11 +16,14 @@ import io.ostraka.server.process.MemberProcess.Kind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retryable batches whose results overflow the session record. */
 class RetryableBatchTest {
@@ -67,6 +70,38 @@ class RetryableBatchTest {
                         MongoBulkWriteException.class,
                         error -> assertThat(error.getWriteErrors()).hasSize(40));
         assertThat(data(node.client()).countDocuments()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInsertThatAFullDiskStopsReportsItsStoredDocuments(boolean ordered) {
+        Node node = start();
+        var documents =
+                IntStream.range(0, 3_000).mapToObj(i -> new Document("_id", i)).toList();
+        Document insert = new Document("insert", "c")
+                .append("documents", documents)
+                .append("ordered", ordered)
+                .append("txnNumber", 100L);
+        try (var blocker = node.client().startSession();
+                var session = node.client().startSession()) {
+            Supplier<Document> attempt = () -> node.client().getDatabase("d").runCommand(session, insert);
+            // The second proposal waits for this key.
+            blocker.startTransaction();
+            data(node.client()).insertOne(blocker, documents.get(1_500));
+            var first = CompletableFuture.supplyAsync(attempt, Thread::startVirtualThread);
+            Awaiting.await(() -> data(node.client()).countDocuments() > 1);
+            node.admin().run("{setParameter: 1, diskReserveMegabytes: 1000000000}");
+            blocker.abortTransaction();
+
+            for (Document reply : List.of(first.join(), attempt.get())) {
+                int stored = (int) data(node.client()).countDocuments() - 1;
+                assertThat(reply.getInteger("n")).isEqualTo(stored);
+                assertThat(reply.getList("writeErrors", Document.class))
+                        .extracting(error -> error.getInteger("index"))
+                        .startsWith(stored)
+                        .hasSize(ordered ? 1 : documents.size() - stored);
+            }
+        }
     }
 
     @Test

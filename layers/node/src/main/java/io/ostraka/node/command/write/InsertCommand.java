@@ -8,6 +8,7 @@ import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
@@ -96,8 +97,19 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
         }
         StatementRecorder recorded =
                 new StatementRecorder(session, place -> options.statement(places.get(place)), _ -> ONE);
-        InsertOutcome outcome =
-                inserters.apply(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
+        InsertOutcome outcome;
+        try {
+            outcome = inserters
+                    .apply(request.bypass())
+                    .insert(namespace, documents, request.ordered(), recorded, operation);
+        } catch (CommandException error) {
+            if (retried.isEmpty() || documents.isEmpty() || !Inserter.isRejection(error, operation)) {
+                throw error;
+            }
+            // The reply must count the documents of earlier attempts.
+            outcome = new InsertOutcome(
+                    0, Optional.empty(), WriteError.ofRemaining(0, documents.size(), request.ordered(), error));
+        }
         List<WriteError> errors = new ArrayList<>();
         for (WriteError error : outcome.errors()) {
             errors.add(error.withIndex(places.get(error.index())));
