@@ -1,5 +1,6 @@
 package io.ostraka.server.process;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.View;
@@ -8,6 +9,7 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.security.user.UserStore;
 import io.ostraka.sharding.shard.StoredRows;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -61,7 +63,17 @@ record MemberUserStore(Views views, AtomicWrite writes) implements UserStore {
 
         @Override
         public void put(Namespace collection, BsonDocument document) {
-            evaluation.put(collection, document);
+            RawDocument encoded = RawDocument.of(document);
+            // Revoking access and changing a password must work on a full disk.
+            boolean addsData = evaluation
+                    .get(collection, document.get("_id"))
+                    .map(old -> encoded.size() > old.size()
+                            || !Objects.equals(old.toBson().get("customData"), document.get("customData")))
+                    .orElse(true);
+            if (addsData) {
+                evaluation.checkDiskFor(encoded);
+            }
+            evaluation.put(collection, encoded);
         }
 
         @Override

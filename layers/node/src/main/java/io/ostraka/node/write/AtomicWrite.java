@@ -131,6 +131,11 @@ public final class AtomicWrite {
             return parts.proposer().reading();
         }
 
+        /** Applies the disk reserve to a large document whose content comes from a client. */
+        public void checkDiskFor(RawDocument document) {
+            parts.proposer().checkDiskFor(document);
+        }
+
         private Optional<CollectionEntry> find(Namespace namespace) {
             Check.that(
                     collections.contains(namespace), "documents are read and written in collections that were named");

@@ -7,6 +7,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
@@ -104,6 +105,32 @@ class LimitsTest {
         }
         assertThat(things.insertOne(new Document("_id", 100))).isNotNull();
         assertThat(things.countDocuments()).isEqualTo(21);
+    }
+
+    @Test
+    void fullDiskRejectsLargeUserDataButAllowsRevocation() {
+        try (MongoClient member = MongoClients.create(shared.cluster().shardConnectionString(0))) {
+            MongoDatabase database = member.getDatabase("limits");
+            String create = "{createUser: '%s', pwd: 'old', roles: ['read'], customData: {x: '%s'}}";
+            database.runCommand(Document.parse(create.formatted("large", "x".repeat(100_000))));
+            Object usual = reserve(MORE_THAN_ANY_DISK);
+            try {
+                for (String command : List.of(
+                        create.formatted("another", "x".repeat(100_000)),
+                        "{updateUser: 'large', customData: {x: '%s'}}".formatted("y".repeat(100_000)))) {
+                    assertThatThrownBy(() -> database.runCommand(Document.parse(command)))
+                            .isInstanceOfSatisfying(
+                                    MongoException.class,
+                                    e -> assertThat(e.getCode()).isEqualTo(14031));
+                }
+                database.runCommand(Document.parse(create.formatted("small", "x")));
+                database.runCommand(Document.parse("{updateUser: 'large', pwd: 'new'}"));
+                database.runCommand(Document.parse("{revokeRolesFromUser: 'large', roles: ['read']}"));
+            } finally {
+                reserve(usual);
+                database.runCommand(new Document("dropAllUsersFromDatabase", 1));
+            }
+        }
     }
 
     private static byte[] message(String json) {
