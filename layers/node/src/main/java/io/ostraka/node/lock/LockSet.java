@@ -38,6 +38,7 @@ public final class LockSet implements AutoCloseable {
     private Set<Integer> inEveryRange = Set.of();
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
+    private long collectionWaitNanos = LockTables.LONGEST_WAIT_NANOS;
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
@@ -94,6 +95,12 @@ public final class LockSet implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Sets how long this set waits for the lock of a collection or its ownership. */
+    public LockSet limitCollectionWait(long nanos) {
+        collectionWaitNanos = nanos;
+        return this;
     }
 
     private void checkFirst() {
@@ -164,9 +171,15 @@ public final class LockSet implements AutoCloseable {
         return true;
     }
 
+    private boolean acquire(SharedLock lock, boolean exclusively, Operation operation) {
+        return collectionWaitNanos < LockTables.LONGEST_WAIT_NANOS
+                ? lock.acquire(exclusively, tables.ended(), operation, collectionWaitNanos)
+                : lock.acquire(exclusively, tables.ended(), operation);
+    }
+
     private void take(Namespace name, Function<String, SharedLock> named, boolean exclusively, Operation operation) {
         SharedLock lock = named.apply(name.toString());
-        while (!lock.acquire(exclusively, tables.ended(), operation)) {
+        while (!acquire(lock, exclusively, operation)) {
             lock = named.apply(name.toString()); // it was not used, and went in this very moment
         }
         shared.add(new Shared(name.toString(), lock, exclusively));

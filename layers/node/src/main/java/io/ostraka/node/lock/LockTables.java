@@ -22,7 +22,7 @@ import java.util.function.BiPredicate;
 /** All locks of one leadership. They end with it. Safe for many threads. */
 public final class LockTables {
     /** How long a write without a deadline waits for one lock. Whoever holds it waits for bounded things only. */
-    static final long LONGEST_WAIT_NANOS = 300_000_000_000L;
+    public static final long LONGEST_WAIT_NANOS = 300_000_000_000L;
 
     /** Locks of collections kept, beside those in use. */
     private static final int NAMES = 10_000;

@@ -1,6 +1,7 @@
 package io.ostraka.node.view;
 
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
+import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Progress;
@@ -13,6 +14,9 @@ import io.ostraka.node.apply.Progress;
 public final class CatalogWatch {
     /** Within which a range that is being handed over has an owner again, all waits of the operation together. */
     private static final long LONGEST_NANOS = 60_000_000_000L;
+
+    /** A rename blocks its collection on one shard while it waits for the transactions on another. */
+    private static final long TRANSACTION_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final Progress progress;
     private final Operation operation;
@@ -35,7 +39,8 @@ public final class CatalogWatch {
     /**
      * Waits for a change since {@link #note}.
      *
-     * @throws io.ostraka.core.error.CommandException what ended the operation; 262 ExceededTimeLimit after a minute
+     * @throws io.ostraka.core.error.CommandException what ended the operation; 262 ExceededTimeLimit after a minute,
+     *     or LockTimeout after 5 seconds in a transaction
      */
     public void await() {
         long now = operation.deadline().clock().nanos();
@@ -43,6 +48,14 @@ public final class CatalogWatch {
             hasWaited = true;
             since = now;
             begins.run();
+        }
+        if (operation.isInTransaction()) {
+            operation.await(
+                    progress.catalogChangeAfter(noted),
+                    TRANSACTION_TIMEOUT_NANOS - (now - since),
+                    () -> LOCK_TIMEOUT.because(
+                            "Timed out waiting for the critical section of a migration or DDL operation. Retry the transaction."));
+            return;
         }
         operation.await(
                 progress.catalogChangeAfter(noted),

@@ -14,6 +14,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.Collection;
@@ -34,9 +35,20 @@ import org.bson.BsonValue;
  */
 public final class AtomicWrite {
     private final WriteParts parts;
+    private final long lockTimeoutNanos;
 
     public AtomicWrite(WriteParts parts) {
+        this(parts, LockTables.LONGEST_WAIT_NANOS);
+    }
+
+    private AtomicWrite(WriteParts parts, long lockTimeoutNanos) {
         this.parts = parts;
+        this.lockTimeoutNanos = lockTimeoutNanos;
+    }
+
+    /** Returns a writer that fails with LockTimeout after waiting this long for a collection's lock. */
+    public AtomicWrite withLockTimeout(long nanos) {
+        return new AtomicWrite(parts, nanos);
     }
 
     /** What is decided under the locks. Throwing leaves everything as it was. */
@@ -75,7 +87,8 @@ public final class AtomicWrite {
         operation.checkAlive(); // a task of an earlier leadership must not write in this one
         Set<Namespace> shared = new HashSet<>(ownershipOf);
         shared.removeAll(collections);
-        LockSet locks = term.locks().begin().collections(shared, collections, operation);
+        LockSet locks =
+                term.locks().begin().limitCollectionWait(lockTimeoutNanos).collections(shared, collections, operation);
         boolean proposed = false;
         try {
             locks.ownership(ownershipOf, operation);

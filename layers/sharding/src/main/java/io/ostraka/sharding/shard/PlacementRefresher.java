@@ -2,6 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -21,6 +22,7 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.state.ReshardDonorState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,11 @@ public final class PlacementRefresher {
 
     /** How long a request waits while another one learns the same. */
     private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
+
+    /** A refresh can queue behind a DDL operation that waits for the caller's transaction, on this shard or another. */
+    private static final long TRANSACTION_LOCK_TIMEOUT_NANOS = 5_000_000_000L;
+
+    private static final Duration LOCK_POLL_INTERVAL = Duration.ofMillis(5);
 
     /** Collections that can be learnt of at the same time, about. */
     private static final int LOCKS = 256;
@@ -119,7 +126,7 @@ public final class PlacementRefresher {
     /** @param release lets blocked writers go on, unless it throws */
     private KnownPlacement refresh(Namespace namespace, Optional<Runnable> release, Operation operation) {
         ReentrantLock lock = locks.get(Math.floorMod(namespace.hashCode(), LOCKS));
-        operation.awaitLock(lock, LONGEST_WAIT_NANOS);
+        acquire(lock, namespace, operation);
         try {
             Optional<RoutingTable> before = known(namespace).flatMap(KnownPlacement::table);
             BsonDocument command = new GetRoutingRequest(namespace, before.map(RoutingTable::highest)).toBson();
@@ -130,7 +137,7 @@ public final class PlacementRefresher {
             }
             KnownPlacement placement = KnownPlacement.of(namespace, reply, before);
             swap(placement, operation);
-            atomicWrite.run(MOVES, List.of(namespace), operation, evaluation -> {
+            writer(operation).run(MOVES, List.of(namespace), operation, evaluation -> {
                 release.ifPresent(Runnable::run);
                 evaluation
                         .view()
@@ -143,6 +150,26 @@ public final class PlacementRefresher {
         } finally {
             lock.unlock();
         }
+    }
+
+    private void acquire(ReentrantLock lock, Namespace namespace, Operation operation) {
+        if (!operation.isInTransaction()) {
+            operation.awaitLock(lock, LONGEST_WAIT_NANOS);
+            return;
+        }
+        // Polls, because a timed tryLock ignores a simulated clock.
+        long start = clock.nanos();
+        while (!lock.tryLock()) {
+            if (clock.nanos() - start > TRANSACTION_LOCK_TIMEOUT_NANOS) {
+                throw ErrorCode.LOCK_TIMEOUT.because(
+                        "Timed out waiting for a metadata refresh of %s. Retry the transaction.", namespace);
+            }
+            operation.sleep(LOCK_POLL_INTERVAL);
+        }
+    }
+
+    private AtomicWrite writer(Operation operation) {
+        return operation.isInTransaction() ? atomicWrite.withLockTimeout(TRANSACTION_LOCK_TIMEOUT_NANOS) : atomicWrite;
     }
 
     /** Puts the copy that a resharding made in the collection's place, where the placement is that of the copy. */
@@ -163,7 +190,7 @@ public final class PlacementRefresher {
             // empty.
             known.put(table.namespace(), placement);
         }
-        swap.ifPresent(found -> atomicWrite.run(found.collections(), List.of(), operation, evaluation -> {
+        swap.ifPresent(found -> writer(operation).run(found.collections(), List.of(), operation, evaluation -> {
             found.take(evaluation);
             return null;
         }));
