@@ -63,14 +63,16 @@ public final class ScatterGather {
         List<ShardRequest> statements = asked.stream()
                 .map(request -> new ShardRequest(
                         request.shard(),
-                        transaction.statementFor(request.shard(), request.command()),
+                        transaction.statementFor(request.shard(), database, request.command()),
                         request.sequences(),
                         false))
                 .toList();
         List<ShardAnswer> answers = send(database, statements, operation);
         for (int i = 0; i < answers.size(); i++) {
             switch (answers.get(i)) {
-                case ShardAnswer.Done done -> transaction.onReply(done.shard(), done.reply());
+                case ShardAnswer.Done done ->
+                    transaction.onReply(
+                            done.shard(), database, statements.get(i).command(), done.reply());
                 case ShardAnswer.Failed failed ->
                     transaction.onError(failed.shard(), statements.get(i).command(), failed.error());
             }

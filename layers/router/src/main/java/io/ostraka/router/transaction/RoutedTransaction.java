@@ -41,6 +41,7 @@ public final class RoutedTransaction {
     private final ParticipantOptions initial;
     private final Set<ShardId> participants = new LinkedHashSet<>();
     private final Set<ShardId> writers = new LinkedHashSet<>();
+    private final WrittenCollections written = new WrittenCollections();
     private final ReentrantLock lock = new ReentrantLock();
     private ParticipantOptions options;
     private boolean canPrepare = true;
@@ -75,6 +76,7 @@ public final class RoutedTransaction {
     synchronized State moveTo(State next) {
         State previous = state;
         state = next;
+        written.clear();
         failure = Optional.empty();
         return previous;
     }
@@ -132,8 +134,9 @@ public final class RoutedTransaction {
     }
 
     /** Adds a shard as a participant, and returns the command as a statement for it. */
-    public synchronized RawDocument statementFor(ShardId shard, RawDocument command) {
+    public synchronized RawDocument statementFor(ShardId shard, String database, RawDocument command) {
         checkOpen();
+        failure = failure.or(() -> written.conflict(database, command));
         if (failure.isPresent()) {
             throw failure.get();
         }
@@ -151,7 +154,8 @@ public final class RoutedTransaction {
     }
 
     /** Records a participant's reply. */
-    public synchronized void onReply(ShardId shard, RawDocument reply) {
+    public synchronized void onReply(ShardId shard, String database, RawDocument statement, RawDocument reply) {
+        written.add(database, statement);
         ParticipantReply status = ParticipantReply.of(reply).orElseThrow();
         if (options.snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
             fixTime(status.time());
@@ -190,6 +194,7 @@ public final class RoutedTransaction {
     synchronized void reset() {
         participants.clear();
         writers.clear();
+        written.clear();
         unappliedEntries = 0;
         hasWriteError = false;
         options = initial;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -26,7 +27,9 @@ import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** In simulated time, an operation that is making progress completes, and one that cannot ends with a reason. */
 class SlowOperationsTest {
@@ -118,6 +121,89 @@ class SlowOperationsTest {
             run("d", "{update: 'c', updates: [{q: {k: 0}, u: {$set: {k: 101}}}], " + SESSION + "}");
             assertThat(count("c", "{k: 101}")).isEqualTo(1);
         });
+    }
+
+    @ParameterizedTest
+    @MethodSource("removals")
+    @Tag("long")
+    void shardKeyUpdateYieldsToRemovalOfItsCollection(
+            int from, int to, String database, String ddl, boolean reader, String primary) throws Exception {
+        simulate(() -> {
+            run("admin", "{movePrimary: 'd', to: '" + primary + "'}");
+            updateShardKeyDuring(from, to, reader, () -> run(database, ddl));
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("removals")
+    @Tag("long")
+    void transactionYieldsToRemovalOfItsCollection(
+            int first, int second, String database, String ddl, boolean reader, String primary) throws Exception {
+        simulate(() -> {
+            run("admin", "{movePrimary: 'd', to: '" + primary + "'}");
+            writeInTransaction(first);
+            overlap(reader, () -> run(database, ddl), () -> {
+                scheduler.pause(Duration.ofSeconds(1).toNanos());
+                try {
+                    run("d", "{insert: 'c', documents: [{k: " + second + "}], autocommit: false, " + SESSION + "}");
+                    commit();
+                } catch (CommandException error) {
+                    assertThat(error.code()).matches(RetryLabels::isTransient);
+                }
+            });
+            assertThat(count("c", "{}")).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 101", "101, 0"})
+    @Tag("long")
+    void shardKeyUpdateYieldsToReplacementOfItsCollection(int from, int to) throws Exception {
+        simulate(() -> {
+            run("admin", "{shardCollection: 'd.other', key: {k: 'hashed'}}");
+            updateShardKeyDuring(
+                    from, to, false, () -> run("admin", "{renameCollection: 'd.other', to: 'd.c', dropTarget: true}"));
+        });
+    }
+
+    private void updateShardKeyDuring(int from, int to, boolean reader, Runnable ddl) {
+        run("d", "{insert: 'c', documents: [{k: " + from + ", text: '" + "x".repeat(1_000_000) + "'}]}");
+        network.slowLargeReplies(Duration.ofSeconds(3));
+        String update = "{q: {k: " + from + "}, u: {$set: {k: " + to + "}}}";
+        overlap(reader, () -> run("d", "{update: 'c', updates: [" + update + "], " + SESSION + "}"), ddl);
+        assertThat(count("c", "{}")).isZero();
+    }
+
+    static List<Arguments> removals() {
+        List<Arguments> cases = new ArrayList<>();
+        for (int key : List.of(0, 101)) {
+            for (boolean reader : List.of(false, true)) {
+                for (String primary : List.of("shard0", "shard1")) {
+                    cases.add(Arguments.of(key, 101 - key, "d", "{drop: 'c'}", reader, primary));
+                    cases.add(Arguments.of(key, 101 - key, "d", "{dropDatabase: 1}", reader, primary));
+                    cases.add(Arguments.of(
+                            key, 101 - key, "admin", "{renameCollection: 'd.c', to: 'd.e'}", reader, primary));
+                }
+            }
+        }
+        return cases;
+    }
+
+    /** Starts two operations a second apart. They time out before an expiring transaction could end a deadlock. */
+    private void overlap(boolean reader, Runnable first, Runnable second) {
+        patience = Duration.ofSeconds(30);
+        World.together(List.of(
+                first,
+                () -> {
+                    scheduler.pause(Duration.ofSeconds(1).toNanos());
+                    second.run();
+                },
+                () -> {
+                    if (reader) {
+                        scheduler.pause(Duration.ofMillis(1_500).toNanos());
+                        count("c", "{}"); // Starts a refresh ahead of the transaction's.
+                    }
+                }));
     }
 
     @Test
