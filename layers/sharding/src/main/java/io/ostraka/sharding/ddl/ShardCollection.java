@@ -390,17 +390,19 @@ public final class ShardCollection implements Coordinator {
     private Map<ShardId, BsonDocument> releasesWithEvent() {
         Map<ShardId, BsonDocument> commands = releases();
         if (!request.has(ShardingOption.UNSPLITTABLE)) {
-            BsonDocument description = new BsonDocument("shardKey", request.key.pattern())
-                    .append("unique", BsonBoolean.valueOf(request.has(ShardingOption.UNIQUE)))
-                    .append(
-                            "presplitHashedZones",
-                            BsonBoolean.valueOf(request.has(ShardingOption.PRESPLIT_HASHED_ZONES)))
-                    .append("capped", BsonBoolean.FALSE);
-            commands.get(primary())
-                    .append(
-                            "comment",
-                            new BsonDocument(TYPE, description).append("collectionUUID", prepared.get("uuid")));
+            commands.get(primary()).append("comment", changeEvent(uuid(), request.key, request.options));
         }
         return commands;
+    }
+
+    /** Returns the comment that makes a shard log the change event when it refreshes its placement. */
+    public static BsonDocument changeEvent(UUID uuid, ShardKey key, Set<ShardingOption> options) {
+        BsonDocument description = new BsonDocument("shardKey", key.pattern())
+                .append("unique", BsonBoolean.valueOf(options.contains(ShardingOption.UNIQUE)))
+                .append(
+                        "presplitHashedZones",
+                        BsonBoolean.valueOf(options.contains(ShardingOption.PRESPLIT_HASHED_ZONES)))
+                .append("capped", BsonBoolean.FALSE);
+        return new BsonDocument(TYPE, description).append("collectionUUID", new BsonBinary(uuid));
     }
 }

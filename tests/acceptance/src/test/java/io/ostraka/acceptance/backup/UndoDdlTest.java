@@ -221,6 +221,40 @@ class UndoDdlTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void shardingAMovedCollectionIsReportedAndCanBeUndone() throws IOException {
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2);
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'shop', primaryShard: 'shard0'}");
+            collection(client, "shop.a").insertOne(new Document());
+            admin.run("{moveCollection: 'shop.a', toShard: 'shard1'}");
+            try (var _ = ToolRun.follow(cluster.connectionString(), archive());
+                    var events = collection(client, "shop.a")
+                            .watch()
+                            .showExpandedEvents(true)
+                            .cursor()) {
+                admin.run("{shardCollection: 'shop.a', key: {_id: 1}}");
+                collection(client, "shop.a").insertOne(new Document());
+                assertThat(events.next().getOperationTypeString()).isEqualTo("shardCollection");
+            }
+        }
+        BsonTimestamp start = start(ToolRun.succeeds("backup", "--list-ddl", archive()), "shardCollection shop.a");
+        Path target = directory.resolve("restored");
+        ToolRun.succeeds("restore", "--from", archive(), "--to", target, "--before", ToolRun.time(start));
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(settings.withFolder(target));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            assertThat(new Admin(client)
+                            .config("collections")
+                            .find(new Document("_id", "shop.a"))
+                            .first())
+                    .containsEntry("unsplittable", true);
+            assertThat(collection(client, "shop.a").countDocuments()).isEqualTo(1);
+        }
+    }
+
     private static BsonTimestamp start(String list, String operation) {
         String line = list.lines()
                 .filter(each -> each.endsWith(operation))

@@ -111,6 +111,14 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
                     entry.getString("ns").getValue(),
                     entry.getDocument("details")));
         }
+        // A moved collection is sharded in one write, without a coordinator. Only that entry has a "shard" field.
+        if (CHANGELOG.equals(header.get("ns"))
+                && new BsonString("shardCollection.end").equals(document.get("what"))
+                && document.get("ns") instanceof BsonString name
+                && document.get("details") instanceof BsonDocument details
+                && details.containsKey("shard")) {
+            return Optional.of(new DdlStep(time, Kind.EVENT, "shardCollection", name.getValue(), details));
+        }
         if (!COORDINATORS.equals(header.get("ns")) || !(document.get("_id") instanceof BsonDocument id)) {
             return Optional.empty();
         }

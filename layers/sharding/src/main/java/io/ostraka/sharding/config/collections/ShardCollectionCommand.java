@@ -402,7 +402,12 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                     "'%s' has moved during the operation. Retry the operation.", request.namespace);
         }
         BsonDocument unusedRefreshed = services.shards()
-                .call(owner, new RefreshPlacementRequest(request.namespace, false).toBson(), operation.deadline());
+                .call(
+                        owner,
+                        new RefreshPlacementRequest(request.namespace, false)
+                                .toBson()
+                                .append("comment", ShardCollection.changeEvent(row.uuid(), key, request.options)),
+                        operation.deadline());
         // Chunks cannot migrate until the converted indexes are built.
         return converted.isEmpty() && BsonBoolean.TRUE.equals(checked.get(CheckKeyIndexRequest.EMPTY))
                 ? chunks
