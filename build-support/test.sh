@@ -66,7 +66,7 @@ MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParal
 status=${PIPESTATUS[0]}
 if [ "$lint" = true ]; then
   [ -s "$compiled" ] || kill "$linter"
-  wait "$linter" || status=1
+  wait "$linter" || { status=1; lint=failed; }
   cat "$log.lint"
 fi
 
@@ -97,5 +97,6 @@ echo "  in all                       $(( $(date +%s) - started )) s, build and c
 names=$(awk '$6 > 0 { print $2 }' "$times" | tr '\n' ' ')
 [ -n "$names" ] && echo "Skipped tests in: $names"
 awk '{ t += $4; bad += $5; s += $6 } END { printf "%d passed, %d failed, %d skipped\n", t - bad - s, bad, s }' "$times"
+[ "$lint" = failed ] && echo "The linter failed or could not run: see its output above the times."
 rm -f "$times" "$log" "$log.lint"
 exit "$status"

@@ -10,6 +10,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
+import java.util.Locale;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class KeyChangeInPlaceTest {
     }
 
     private void run(String command, MongoCollection<Document> collection, String arguments) {
-        admin.run("{%s: '%s', %s}".formatted(command, collection.getNamespace(), arguments));
+        admin.run(String.format(Locale.ROOT, "{%s: '%s', %s}", command, collection.getNamespace(), arguments));
     }
 
     /** Creates a collection to which the command can give the key. */
@@ -67,7 +68,7 @@ class KeyChangeInPlaceTest {
     @ParameterizedTest
     @ValueSource(strings = {"b", "b.0"})
     void arraysWrittenDuringARefinementCanBeReadCorrectedAndDeleted(String field) {
-        String key = "{a: 1, '%s': 1}".formatted(field);
+        String key = String.format(Locale.ROOT, "{a: 1, '%s': 1}", field);
         MongoCollection<Document> things = prepare("array_" + field, REFINE, key);
         try (ClientSession session = admin.client().startSession()) {
             session.startTransaction();
@@ -136,9 +137,9 @@ class KeyChangeInPlaceTest {
         admin.run("{addShardToZone: 'shard0', zone: 'in_place'}");
         admin.run("{addShardToZone: 'shard2', zone: 'in_place'}");
         try {
-            run("updateZoneKeyRange", things, range.formatted(0, 1));
+            run("updateZoneKeyRange", things, String.format(Locale.ROOT, range, 0, 1));
             prepare("zoned", "shardCollection", "{a: 1, b: 'hashed'}").insertOne(new Document());
-            run("updateZoneKeyRange", things, range.formatted(1, 2));
+            run("updateZoneKeyRange", things, String.format(Locale.ROOT, range, 1, 2));
             assertThat(database.runCommand(new Document("checkMetadataConsistency", "zoned"))
                             .toJson())
                     .doesNotContain("CorruptedZoneShardKey");

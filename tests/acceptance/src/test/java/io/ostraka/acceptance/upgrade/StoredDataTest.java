@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
@@ -162,7 +163,8 @@ class StoredDataTest {
                     .map(client.getDatabase("d")::getCollection)
                     .toList();
             for (MongoCollection<Document> collection : collections) {
-                admin.run("{shardCollection: '%s', key: {a: 1}}".formatted(collection.getNamespace()));
+                admin.run(
+                        String.format(Locale.ROOT, "{shardCollection: '%s', key: {a: 1}}", collection.getNamespace()));
                 collection.createIndex(Document.parse("{a: 1, k: 'hashed'}"));
                 collection.insertOne(Document.parse("{a: 1, k: {b: 1}}"));
             }
