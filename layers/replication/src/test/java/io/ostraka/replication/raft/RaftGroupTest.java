@@ -71,6 +71,7 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aConfiguredTimeoutOutlastsAPartitionAndCanBeLowered() throws Exception {
         times = RaftTimes.DEFAULT;
         electionTimeout = 600_000;

@@ -10,6 +10,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,6 +24,7 @@ class RouterSpillTest {
     private static final String PADDING = "x".repeat(1_000);
 
     @Test
+    @Tag("long")
     void windowsAndFacetsOfMoreThanMemoryMayHold(SharedCluster shared) {
         MongoDatabase database = shared.client().getDatabase("router_spill");
         shared.client()

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class MongodbRunnerTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void startsASetAndAShardedCluster() throws IOException {
         Clients.assumePresent();
         Path programs = Files.createDirectories(folder.resolve("bin"));

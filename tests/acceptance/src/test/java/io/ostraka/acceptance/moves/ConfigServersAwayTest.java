@@ -125,6 +125,7 @@ class ConfigServersAwayTest {
     }
 
     @Test
+    @Tag("long")
     void aRouterIsNeverTakenForAMemberThatLeadsNot(@TempDir Path folder) {
         try (ClusterByHand cluster = new ClusterByHand(folder, 3)) {
             cluster.shard("shard0", 1);

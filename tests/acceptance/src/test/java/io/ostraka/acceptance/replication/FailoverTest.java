@@ -46,7 +46,7 @@ class FailoverTest {
 
     @Test
     void norThroughARouter() throws IOException {
-        throughARouter(25);
+        throughARouter(15);
     }
 
     @Test

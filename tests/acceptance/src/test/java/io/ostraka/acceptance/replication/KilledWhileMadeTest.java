@@ -29,6 +29,7 @@ class KilledWhileMadeTest {
 
     @ParameterizedTest
     @MethodSource("files")
+    @Tag("long")
     void aMemberIsInitiatedAgain(String file) {
         initiatedAgain(file, MemberProcesses::initiate);
     }

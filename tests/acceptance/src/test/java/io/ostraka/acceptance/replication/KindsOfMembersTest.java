@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class KindsOfMembersTest {
     }
 
     @Test
+    @Tag("long")
     void theMemberOfTheHighestPriorityStepsDownForAWhile() {
         try (Members members = new Members(folder, 3)) {
             initiate(members, member(members, 0), member(members, 1).append("priority", 3), member(members, 2));

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class StoppedPrimaryTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void isMissedByNobody() {
         AtomicBoolean enough = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterTest {
     @Test
+    @Tag("long")
     void readsALiveCollectionWithoutWritingAndItsCommandsWork() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
