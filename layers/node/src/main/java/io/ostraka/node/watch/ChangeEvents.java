@@ -16,7 +16,6 @@ import io.ostraka.node.view.View;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -130,8 +129,9 @@ final class ChangeEvents {
             case WHEN_AVAILABLE, REQUIRED ->
                 event.put("fullDocument", row.after().orElseThrow());
             case LOOKUP -> {
-                Optional<RawDocument> now = view.catalog()
-                        .find(row.header().collection().orElse(new UUID(0, 0)))
+                // Privileges belong to the name. A lookup by UUID would follow a rename out of the user's reach.
+                Optional<RawDocument> now = view.find(row.header().namespace())
+                        .filter(collection -> !collection.isView())
                         .flatMap(collection -> now(row, view, collection));
                 if (now.isPresent()) {
                     event.put("fullDocument", now.get());

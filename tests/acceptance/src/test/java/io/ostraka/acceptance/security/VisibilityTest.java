@@ -6,6 +6,7 @@ import static io.ostraka.acceptance.security.AccessCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.changestream.FullDocument;
 import io.ostraka.acceptance.support.Awaiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,6 +152,25 @@ class VisibilityTest {
                     .as(stage)
                     .isEqualTo(167);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void updateLookupDoesNotFollowARenamedCollection(Server server) {
+        BsonTimestamp start = run(server.root, "{insert: 'watched', documents: [{_id: 1}]}")
+                .get("operationTime", BsonTimestamp.class);
+        run(server.root, "{update: 'watched', updates: [{q: {}, u: {$set: {a: 1}}}]}");
+        run(server.root, "{renameCollection: 'd.watched', to: 'd.restricted', $db: 'admin'}");
+        run(server.root, "{update: 'restricted', updates: [{q: {}, u: {$set: {pin: 'secret'}}}]}");
+        var updates = server.root
+                .getDatabase("d")
+                .getCollection("watched")
+                .watch(List.of(Document.parse("{$match: {operationType: 'update'}}")))
+                .fullDocument(FullDocument.UPDATE_LOOKUP)
+                .startAtOperationTime(start);
+        assertThat(updates.first().getFullDocument()).isNull();
+        run(server.root, "{insert: 'watched', documents: [{_id: 1, a: 2}]}");
+        assertThat(updates.first().getFullDocument()).isEqualTo(Document.parse("{_id: 1, a: 2}"));
     }
 
     @ParameterizedTest
