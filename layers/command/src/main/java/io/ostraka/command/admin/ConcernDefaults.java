@@ -123,7 +123,7 @@ public record ConcernDefaults(Optional<BsonDocument> read, Optional<BsonDocument
     /** The default write concern, with its provenance. */
     public Optional<RawDocument> ofWrites() {
         return write.map(
-                concern -> RawDocument.of(concern.clone().append("provenance", new BsonString("customDefault"))));
+                concern -> RawDocument.of(whole(concern).append("provenance", new BsonString("customDefault"))));
     }
 
     /** The default read concern. */

@@ -355,15 +355,35 @@ public final class Dispatcher {
                         && !command.needs().internal()
                         && !command.name().equals(SETS_DEFAULTS);
         boolean reads = READS.contains(command.name()) && !inside;
-        Optional<RawDocument> write = writes && options.writeConcern().isEmpty() ? concerns.write() : Optional.empty();
+        Optional<RawDocument> write =
+                writes ? completeWriteConcern(options.writeConcern().orElse(RawDocument.EMPTY)) : Optional.empty();
         Optional<RawDocument> read = reads && options.readConcern().isEmpty() ? concerns.read() : Optional.empty();
         if (write.isEmpty() && read.isEmpty() || options.database().equals("local")) {
             return Optional.empty();
         }
-        RawBuilder whole = new RawBuilder(body.size() + 128).elements(body);
+        RawBuilder whole = new RawBuilder(body.size() + 128);
+        for (RawCursor field = body.cursor(); field.next(); ) {
+            if (write.isEmpty() || !field.nameEquals("writeConcern")) {
+                whole.element(field);
+            }
+        }
         write.ifPresent(concern -> whole.put("writeConcern", concern));
         read.ifPresent(concern -> whole.put("readConcern", concern));
         return Optional.of(whole.build());
+    }
+
+    /** As in MongoDB, an empty concern takes the whole default, and one such as {@code {j: true}} takes its {@code w}. */
+    private Optional<RawDocument> completeWriteConcern(RawDocument given) {
+        if (given.find("w") != null) {
+            return Optional.empty();
+        }
+        return concerns.write()
+                .map(defaults -> given.isEmpty()
+                        ? defaults
+                        : new RawBuilder()
+                                .element(defaults.find("w"))
+                                .elements(given)
+                                .build());
     }
 
     /** Reports a nested value of the wrong type as TypeMismatch. */

@@ -76,6 +76,10 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
         return targets(command, operation).stream()
                 .filter(target -> !Set.of("admin", "config", "local").contains(target.database()))
                 .map(target -> services.cache().latest(TimeSeries.behind(target).orElse(target), operation))
+                .flatMap(routing -> Stream.concat(
+                        Stream.of(routing),
+                        routing.globalIndexes().stream()
+                                .map(index -> services.cache().latest(index.entries(), operation))))
                 .flatMap(routing -> routing.shards().stream())
                 .toList();
     }

@@ -86,6 +86,9 @@ class WriteConcernTest {
             check(client, ANYWHERE, "{w: 2}", 100);
             deployment.run("admin", "{setDefaultRWConcern: 1, defaultWriteConcern: {w: 2}}");
             assertThat(concernError(client, "{create: 'c'}")).isEqualTo(100);
+            for (String withoutW : List.of("{}", "{j: true}", "{wtimeout: 50}")) {
+                check(client, List.of("{insert: 'c', documents: [{}]", "{collMod: 'c'"), withoutW, 100);
+            }
             assertThat(concernError(client, "{aggregate: 'c', pipeline: [{$out: 'out'}], cursor: {}}"))
                     .isEqualTo(100);
             assertThat(concernError(client, "{aggregate: 'c', pipeline: [{$out: 'out'}], explain: true}"))
@@ -133,6 +136,28 @@ class WriteConcernTest {
             check(client, List.of("{drop: 'never'"), "{w: 2}", 0);
             check(client, SHARDING.subList(0, 2), "{w: 1}", 0);
             check(client, List.of("{dropDatabase: 1", "{dropDatabase: 1"), "{w: 2}", 100);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aRouterWaitsForTheShardsOfAGlobalIndex() {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient client = cluster.client()) {
+            cluster.shard("shard0", 2);
+            cluster.shard("shard1", 1);
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'w', primaryShard: 'shard0'}");
+            admin.run("{addShardToZone: 'shard1', zone: 'z'}");
+            check(client, SHARDING.subList(0, 1), "{w: 2}", 0);
+            check(
+                    client,
+                    List.of(
+                            "{createIndexes: 'c', indexes: [{key: {x: 1}, name: 'x', global: {zone: 'z'}}]",
+                            "{aggregate: 1, pipeline: [{$documents: [{k: 1, x: 1}]}, {$merge: 'c'}], cursor: {}",
+                            "{dropIndexes: 'c', index: 'x'"),
+                    "{w: 2}",
+                    100);
         }
     }
 
