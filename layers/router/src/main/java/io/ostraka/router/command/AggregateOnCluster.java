@@ -78,10 +78,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         if (WatchOnCluster.concerns(request)) {
             return watch.run(request, operation);
         }
-        boolean onConfig = ConfigPassage.concerns(request.database());
-        boolean ofRouter = !request.pipeline().isEmpty()
-                && "$listSessions".equals(request.pipeline().getFirst().firstName());
-        if (onConfig && request.collection().isPresent() && !ofRouter) {
+        if (readsConfigServers(request) && !Pipeline.endsByWriting(request.pipeline())) {
             ColocatedJoins.checkPermit(namespace(request), request.pipeline(), operation);
             return config.open(operation, request.namespace(), request.firstBatch(), false);
         }
@@ -97,6 +94,20 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 view -> overView(request, view, false, operation));
     }
 
+    private static boolean readsConfigServers(AggregateRequest request) {
+        boolean ofRouter = !request.pipeline().isEmpty()
+                && "$listSessions".equals(request.pipeline().getFirst().firstName());
+        return ConfigPassage.concerns(request.database())
+                && request.collection().isPresent()
+                && !ofRouter;
+    }
+
+    /** Runs a whole pipeline on a collection of {@code admin} or {@code config}, which has no routing. */
+    private DocumentStream fromConfigServers(Namespace source, Sent sent, StreamCursor.Current current) {
+        ColocatedJoins.checkPermit(source, sent.pipeline(), current.operation());
+        return stream(config.cursor(source.database(), sent.unversioned().build(), current.operation()), current);
+    }
+
     /** Answers an aggregate over what a view shows. */
     RawDocument overView(AggregateRequest request, ShownView view, boolean singleBatch, Operation operation) {
         return opened(request, inPlaceOf(request, view, operation), singleBatch, operation);
@@ -107,16 +118,23 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         Variables variables = Variables.of(request.let(), services.context(operation));
         Stage writer =
                 Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
-        AggregateRequest reading = request.withoutLast();
-        Pipeline pipeline = Pipeline.optimized(reading.pipeline(), variables);
-        Operation read = ReadForWrite.of(operation);
-        try (DocumentStream documents = pipeline.hasOwnDocuments()
-                ? ofOutside(reading, pipeline, new StreamCursor.Current(read), operation)
-                : ShownView.reading(
-                        () -> documents(reading, pipeline, Sent.own(reading, variables, read), read),
-                        view -> documents(reading, view, read))) {
+        try (DocumentStream documents = inputOfWrite(request.withoutLast(), variables, operation)) {
             output.write(writer, request.database(), request.bypassValidation(), documents, operation.onPrimary());
         }
+    }
+
+    private DocumentStream inputOfWrite(AggregateRequest request, Variables variables, Operation operation) {
+        Operation read = ReadForWrite.of(operation);
+        if (readsConfigServers(request)) {
+            return fromConfigServers(
+                    namespace(request), Sent.own(request, variables, read), new StreamCursor.Current(read));
+        }
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
+        return pipeline.hasOwnDocuments()
+                ? ofOutside(request, pipeline, new StreamCursor.Current(read), operation)
+                : ShownView.reading(
+                        () -> documents(request, pipeline, Sent.own(request, variables, read), read),
+                        view -> documents(request, view, read));
     }
 
     private DocumentStream documents(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
@@ -215,6 +233,13 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         }
         List<RawDocument> charged = new ArrayList<>(stages);
         Sent sent = Sent.foreign(collection.get(), stages, variables, collation, operation);
+        if (ConfigPassage.concerns(database)) {
+            return ChargedStream.ofPipeline(
+                    fromConfigServers(new Namespace(database, collection.get()), sent, current),
+                    stages,
+                    let,
+                    context(database, collation, current));
+        }
         Half half = ShownView.reading(() -> joined(database, collection.get(), pipeline, sent, current), view -> {
             Namespace name = new Namespace(database, collection.get());
             ViewBoundary.enter(operation.client().permit(), name, view.source(), view.pipeline());

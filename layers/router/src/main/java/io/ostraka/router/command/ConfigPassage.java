@@ -43,14 +43,20 @@ final class ConfigPassage {
         return services.config().set().run(operation.database(), command, sequences, repeatable, operation);
     }
 
+    /** Opens a cursor on the config servers. The caller closes it. */
+    MergedCursor cursor(String database, RawDocument command, Operation operation) {
+        return new MergedCursor(
+                List.of(ShardCursor.onConfig(services.config(), database, command, operation)),
+                MergedCursor.Shape.PLAIN,
+                services.threads(),
+                services.clock());
+    }
+
     /** Passes a command on that opens a cursor; the client gets one of this router's. */
     RawDocument open(Operation operation, String namespace, int firstBatch, boolean single) {
-        ShardCursor cursor = ShardCursor.onConfig(
-                services.config(), operation.database(), Forward.of(operation).build(), operation);
         return services.cursors()
                 .open(
-                        new MergedCursor(
-                                List.of(cursor), MergedCursor.Shape.PLAIN, services.threads(), services.clock()),
+                        cursor(operation.database(), Forward.of(operation).build(), operation),
                         namespace,
                         BatchReply.first(namespace, firstBatch),
                         single,

@@ -99,26 +99,32 @@ record Sent(
 
     /** The whole pipeline, for the one shard that runs it. */
     RawDocument whole(Routing routing, ShardId shard) {
+        return routing.addVersions(unversioned(), shard).build();
+    }
+
+    /** Returns the whole pipeline without routing versions, as the config servers take it. */
+    RawBuilder unversioned() {
         RawBuilder sent = new RawBuilder().elements(command).openArray("pipeline");
         for (int i = 0; i < pipeline.size(); i++) {
             sent.put(Integer.toString(i), pipeline.get(i));
         }
-        return finish(sent.close(), true, routing, shard);
+        return finish(sent.close(), true);
     }
 
     /** The first half. All of its documents are needed, unless there is no second. */
     RawDocument half(Pipeline.Split split, Routing routing, ShardId shard) {
         RawBuilder sent = new RawBuilder().elements(command);
         sent.put("pipeline", (BsonValue) Stage.toBson(split.shards().stages()));
-        return finish(sent, split.router().stages().isEmpty(), routing, shard);
+        return routing.addVersions(finish(sent, split.router().stages().isEmpty()), shard)
+                .build();
     }
 
-    private RawDocument finish(RawBuilder sent, boolean asClient, Routing routing, ShardId shard) {
+    private RawBuilder finish(RawBuilder sent, boolean asClient) {
         sent.put("cursor", asClient ? cursor.orElse(RawDocument.EMPTY) : RawDocument.EMPTY);
         if (!variables.values().isEmpty()) {
             sent.put("let", RawDocument.of(variables.toLet()));
         }
-        return routing.addVersions(sent, shard).build();
+        return sent;
     }
 
     /** Returns this command reading at a cluster time. */

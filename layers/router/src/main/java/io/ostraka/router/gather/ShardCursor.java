@@ -1,6 +1,5 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
@@ -64,11 +63,8 @@ public final class ShardCursor {
     /** Opens a cursor on the config server primary. */
     public static ShardCursor onConfig(
             ConfigServers config, String database, RawDocument command, Operation operation) {
-        boolean idempotent = WriteConcernGate.outputStage(command).isEmpty();
         return new ShardCursor(
-                ShardId.CONFIG,
-                config.set(),
-                config.set().runOnPrimary(database, command, Map.of(), idempotent, operation));
+                ShardId.CONFIG, config.set(), config.set().runOnPrimary(database, command, Map.of(), true, operation));
     }
 
     /** Opens another cursor on this cursor's member, whether that is primary or not. */
