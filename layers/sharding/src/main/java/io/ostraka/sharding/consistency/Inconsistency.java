@@ -27,7 +27,7 @@ public enum Inconsistency {
             "MissingShardKeyIndex", "A shard has no index that begins with the shard key, so its chunks cannot move"),
     RANGE_DELETION_MISSING_SHARD_KEY_INDEX(
             "RangeDeletionMissingShardKeyIndex",
-            "A shard cannot delete orphaned documents because it has no shard key index"),
+            "A shard has no shard key index, so it scans the collection to delete orphaned documents"),
     ROUTING_TABLE_MISSING_MAX_KEY("RoutingTableMissingMaxKey", "No chunk ends at MaxKey"),
     ROUTING_TABLE_MISSING_MIN_KEY("RoutingTableMissingMinKey", "No chunk begins with MinKey"),
     ROUTING_TABLE_RANGE_GAP("RoutingTableRangeGap", "There is a gap between two chunks"),
