@@ -21,6 +21,7 @@ public enum DataFormat {
     UNICODE_TEXT_FOLDING(6),
     /** Shards confirm each DDL step with the config server primary. */
     FENCED_DDL(6),
+    RESUMABLE_DROP_DATABASE(6),
     /** Secondaries can rely on every primary to write {@code config.departures}. */
     DEPARTURES(6),
     /** A migration or resharding can send one transaction in several batches. */

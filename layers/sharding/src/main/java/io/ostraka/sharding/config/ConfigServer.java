@@ -177,8 +177,9 @@ public final class ConfigServer implements AutoCloseable {
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
         balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer());
-        driver.carryOutBy(new PrimaryMoves(
-                services, moves, () -> untilClosed.task("movePrimary", Deadline.never(parts.clock()))));
+        driver.carryOutBy(
+                new PrimaryMoves(services, moves, () -> untilClosed.task("movePrimary", Deadline.never(parts.clock()))),
+                new CollectionDdlCommands(services, untilClosed)::runDropSteps);
     }
 
     private void execute(Runnable task) {

@@ -31,7 +31,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.slf4j.Logger;
@@ -84,6 +86,10 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     private volatile Jobs jobs = (_, _, _, _) -> {
         throw new IllegalStateException("nobody carries out jobs");
+    };
+
+    private volatile Consumer<String> dropDatabase = _ -> {
+        throw new IllegalStateException("carryOutBy was not called");
     };
 
     /** @param stopped whether somebody wants it to go back, if it can */
@@ -216,7 +222,8 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     /** Who carries out procedures, from now on. */
-    public void carryOutBy(Jobs procedures) {
+    public void carryOutBy(Jobs procedures, Consumer<String> dropDatabase) {
+        this.dropDatabase = dropDatabase;
         jobs = procedures;
     }
 
@@ -319,6 +326,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             case DropCollection.TYPE -> DropCollection.of(stored);
             case RenameCollection.TYPE -> RenameCollection.of(stored);
             case DropDatabase.TYPE -> DropDatabase.of(stored);
+            case DropDatabaseSequence.TYPE -> DropDatabaseSequence.of(stored);
             case ReshardCollection.TYPE -> ReshardCollection.of(stored);
             case MovePrimary.TYPE -> MovePrimary.of(stored);
             case RefineShardKey.TYPE -> RefineShardKey.of(stored);
@@ -338,6 +346,14 @@ public final class CoordinatorDriver implements AutoCloseable {
     /** Whether an operation has started and not finished, under this primary or an earlier one. */
     public boolean isUnfinished(BsonDocument id) {
         return store.get(COORDINATORS, id).isPresent();
+    }
+
+    /** Returns the ID of a coordinator that would also drop a new database of this name. */
+    public Optional<BsonDocument> unfinishedDrop(String database) {
+        return Stream.of(DropDatabaseSequence.TYPE, DropDatabase.TYPE)
+                .map(type -> Coordinator.id(type, database))
+                .filter(this::isUnfinished)
+                .findFirst();
     }
 
     /** Waits for an operation if it is unfinished. Throws its error, or MaxTimeMSExpired at the deadline. */
@@ -534,6 +550,8 @@ public final class CoordinatorDriver implements AutoCloseable {
                     commit(step, List.of(namespace), () -> changes.refine(namespace, uuid, key, generation));
                 case Effect.MovePrimary(var step, var database, var from, var to, var onlyFromThere) ->
                     runner.commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
+                case Effect.DropDatabase(var step, var database) ->
+                    runner.commit(step, () -> dropDatabase.accept(database));
                 case Effect.ForgetDatabase(var step, var database) ->
                     runner.commit(step, () -> changes.dropDatabase(database));
             };

@@ -61,6 +61,9 @@ public sealed interface Effect {
     /** The collection has a longer shard key, in another generation. */
     record Refine(String step, Namespace namespace, UUID uuid, ShardKey key, Generation generation) implements Effect {}
 
+    /** Runs the steps of a {@link DropDatabaseSequence}. Idempotent. */
+    record DropDatabase(String step, String database) implements Effect {}
+
     /** Another shard is the database's primary, with all that is not sharded. See {@link Jobs}. */
     record MovePrimary(String step, String database, ShardId from, ShardId to, boolean onlyFromThere)
             implements Effect {}

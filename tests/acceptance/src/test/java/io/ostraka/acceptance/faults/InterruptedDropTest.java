@@ -112,6 +112,30 @@ class InterruptedDropTest {
         }
     }
 
+    @Test
+    void dropDatabaseResumesAfterAConfigServerRestart() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'd.a', key: {_id: 1}}");
+            admin.run("{shardCollection: 'd.b', key: {_id: 1}}");
+            assertThat(code(client, "d", INSERT)).isZero();
+            cluster.faults().stop("shard1");
+            Awaiting.await(() -> timesOut(client, "d", "dropDatabase: 1")
+                    && admin.config("collections").countDocuments(new Document("_id", "d.a")) == 0);
+
+            cluster.faults().stop("config");
+            cluster.faults().restart("config");
+            cluster.faults().restart("shard1");
+
+            Awaiting.await(() -> admin.config("databases").countDocuments(new Document("_id", "d")) == 0);
+            admin.run("{enableSharding: 'd'}");
+            assertThat(admin.config("coordinators").countDocuments()).isZero();
+            assertThat(client.getDatabase("d").listCollectionNames()).isEmpty();
+        }
+    }
+
     private static boolean timesOut(MongoClient client, String database, String fields) {
         return code(client, database, "{" + fields + ", maxTimeMS: 500}") == MAX_TIME_MS_EXPIRED;
     }

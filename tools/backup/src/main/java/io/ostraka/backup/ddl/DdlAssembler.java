@@ -6,6 +6,8 @@ import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.sharding.ddl.DropCollection;
+import io.ostraka.sharding.ddl.DropDatabase;
+import io.ostraka.sharding.ddl.DropDatabaseSequence;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
 import java.util.ArrayList;
@@ -60,6 +62,7 @@ final class DdlAssembler {
             replaces = request.containsKey("replaced") || request.isBinary("dropTarget");
             command = switch (first.name()) {
                 case DropCollection.TYPE -> "drop";
+                case DropDatabaseSequence.TYPE -> "dropDatabase";
                 case ChangeCollection.TYPE -> request.getFirstKey();
                 default ->
                     request.getString("provenance", new BsonString(first.name()))
@@ -106,17 +109,39 @@ final class DdlAssembler {
         switch (step.kind()) {
             case CATALOG -> requests.add(step);
             case ANNOUNCED -> announced.put(key, step.body());
-            case STARTED, CONTINUED ->
-                running.computeIfAbsent(key, _ -> begin(step, Optional.ofNullable(announced.remove(key))));
+            case STARTED, CONTINUED -> {
+                Optional<BsonDocument> announcement = Optional.ofNullable(announced.remove(key));
+                if (!sequenceOf(step).map(running::containsKey).orElse(false)) {
+                    running.computeIfAbsent(key, _ -> begin(step, announcement));
+                }
+            }
             case EVENT -> event(step);
-            case ENDED -> Optional.ofNullable(running.remove(key)).ifPresent(draft -> end(draft, step.time()));
+            case ENDED ->
+                Optional.ofNullable(running.remove(key))
+                        .ifPresentOrElse(draft -> end(draft, step.time()), () -> markStartedBeforeLog(key));
+        }
+    }
+
+    /** Returns the key of the {@link DropDatabaseSequence} that a step can belong to. */
+    private static Optional<String> sequenceOf(DdlStep step) {
+        return step.name().equals(DropCollection.TYPE) || step.name().equals(DropDatabase.TYPE)
+                ? Optional.of(DropDatabaseSequence.TYPE + " " + step.namespace().split("[.]", 2)[0])
+                : Optional.empty();
+    }
+
+    /** A restore cannot stop before the steps of a sequence that its checkpoint already holds. */
+    private void markStartedBeforeLog(String key) {
+        if (key.startsWith(DropDatabaseSequence.TYPE)) {
+            drafts.stream()
+                    .filter(draft -> sequenceOf(draft.first).equals(Optional.of(key)))
+                    .forEach(draft -> draft.startArchived = false);
         }
     }
 
     private Draft begin(DdlStep step, Optional<BsonDocument> announcement) {
         Draft draft = new Draft(step);
         draft.commandId = announcement.map(details -> details.get(CollectionDdlCommands.COMMAND_ID));
-        if (draft.command.equals("dropDatabase") || draft.command.equals("renameCollection")) {
+        if (step.name().equals("dropDatabase") || draft.command.equals("renameCollection")) {
             absorbDrops(draft);
         }
         drafts.add(draft);

@@ -11,6 +11,7 @@ import io.ostraka.command.request.cluster.CatalogRequests.ClusterDropCollectionR
 import io.ostraka.command.request.cluster.CatalogRequests.ClusterDropDatabaseRequest;
 import io.ostraka.command.request.cluster.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
@@ -25,6 +26,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
+import io.ostraka.sharding.ddl.DropDatabaseSequence;
 import io.ostraka.sharding.ddl.MovePrimary;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +85,7 @@ public final class CollectionDdlCommands {
                         .handle((request, operation) -> services.driver()
                                 .runSequence(
                                         request.toBson(),
-                                        () -> dropDatabase(request.database(), background),
+                                        () -> dropDatabase(request.database()),
                                         operation.deadline())),
                 CommandSpec.internal(
                                 ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse)
@@ -150,19 +152,34 @@ public final class CollectionDdlCommands {
         return !wasCopied || drop(namespace, expected, command, operation);
     }
 
-    private BsonDocument dropDatabase(String database, Operation operation) {
+    private BsonDocument dropDatabase(String database) {
+        DropDatabaseSequence sequence = new DropDatabaseSequence(database);
+        if (services.driver().isUnfinished(sequence.id())) {
+            services.driver().awaitFinished(sequence.id(), background.deadline());
+            return sequence.result();
+        }
+        return DataFormat.RESUMABLE_DROP_DATABASE.isAllowedIn(services.store().formatVersion())
+                        && !services.catalog()
+                                .collections(Optional.of(database))
+                                .isEmpty()
+                ? services.driver().run(sequence, background.deadline())
+                : runDropSteps(database);
+    }
+
+    /** Drops the tracked collections of a database one at a time, and then the rest. */
+    public BsonDocument runDropSteps(String database) {
         BsonDocument command = newCommand();
         for (CollectionRow row : services.catalog().collections(Optional.of(database))) {
             if (!GlobalIndex.holdsEntries(row.namespace())) {
-                drop(row.namespace(), Optional.empty(), command, operation);
+                drop(row.namespace(), Optional.empty(), command, background);
             }
         }
         // A movePrimary that outlived the drop would give a recreated database a primary shard without its data.
         return services.driver()
                 .whileStill(
                         MovePrimary.lockName(database),
-                        operation.deadline(),
-                        () -> dropRemainder(database, command, operation));
+                        background.deadline(),
+                        () -> dropRemainder(database, command, background));
     }
 
     private BsonDocument dropRemainder(String database, BsonDocument command, Operation operation) {

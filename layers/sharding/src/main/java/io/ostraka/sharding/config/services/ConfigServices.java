@@ -14,9 +14,7 @@ import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
-import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
 import java.util.Optional;
@@ -53,16 +51,15 @@ public record ConfigServices(
 
     /** Returns a database, creating it if needed. Waits for an unfinished drop, which would remove the new data too. */
     public DatabaseRow createDatabase(String name, Optional<ShardId> primary, Operation operation) {
-        BsonDocument drop = Coordinator.id(DropDatabase.TYPE, name);
         while (true) {
             Optional<DatabaseRow> database = catalog.createDatabaseIf(name, primary, () -> {
                 primary.ifPresent(catalog::taker);
-                return !driver.isUnfinished(drop);
+                return driver.unfinishedDrop(name).isEmpty();
             });
             if (database.isPresent()) {
                 return database.get();
             }
-            driver.awaitFinished(drop, operation.deadline());
+            driver.unfinishedDrop(name).ifPresent(drop -> driver.awaitFinished(drop, operation.deadline()));
             operation.checkAlive();
         }
     }

@@ -22,8 +22,6 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.shards.ShardBinding.Authority;
-import io.ostraka.sharding.ddl.Coordinator;
-import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -266,7 +264,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                                         + " one of them first.",
                                 joining.set, database, row.primary(), row.name());
                     });
-            if (services.driver().isUnfinished(Coordinator.id(DropDatabase.TYPE, database))) {
+            if (services.driver().unfinishedDrop(database).isPresent()) {
                 throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Cannot add replica set '%s': it has database '%s', which the cluster is dropping. Retry when the drop finishes.",
                         joining.set, database);
