@@ -211,6 +211,7 @@ public final class Router implements AutoCloseable {
                 parts.serverLimits()));
         server.everySecond(ends::expire);
         server.everySecond(analyzer::flush);
+        server.everySecond(concerns::refreshIfExpired);
         server.everySecond(monitor.traffic()::tick);
     }
 

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
- * The default concerns of a cluster, as the config servers keep them. Those that this router has set count at once; those that
- * another one has set, ten seconds later at most. Where the config servers do not answer, what they last said goes on. Safe
- * for many threads.
+ * Caches the cluster's default concerns from their first use, and reloads them every ten seconds. A failed reload keeps
+ * the cached ones. Thread-safe.
  */
 public final class ClusterConcerns implements DefaultConcerns {
     /** How long what the config servers said is believed. */
@@ -25,7 +25,8 @@ public final class ClusterConcerns implements DefaultConcerns {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
-    private record Known(Optional<RawDocument> read, Optional<RawDocument> write, long atNanos) {}
+    private record Known(
+            Optional<RawDocument> read, Optional<RawDocument> write, long atNanos, BsonTimestamp updated) {}
 
     private final ClusterServices services;
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -36,9 +37,14 @@ public final class ClusterConcerns implements DefaultConcerns {
     }
 
     /** Takes what the config servers show of them. */
-    void take(BsonDocument shown) {
+    synchronized void take(BsonDocument shown) {
+        BsonTimestamp updated = shown.getTimestamp("updateOpTime", new BsonTimestamp());
+        // A late reply must not replace newer defaults. An expired copy is always replaced, as after a restore.
+        if (known != null && !isExpired(known) && updated.compareTo(known.updated) < 0) {
+            return;
+        }
         ConcernDefaults set = new ConcernDefaults(set(shown, "defaultReadConcern"), set(shown, "defaultWriteConcern"));
-        known = new Known(set.ofReads(), set.ofWrites(), services.clock().nanos());
+        known = new Known(set.ofReads(), set.ofWrites(), services.clock().nanos(), updated);
     }
 
     private static Optional<BsonDocument> set(BsonDocument shown, String name) {
@@ -53,22 +59,32 @@ public final class ClusterConcerns implements DefaultConcerns {
         try {
             take(services.config().ask(new BsonDocument("getDefaultRWConcern", new BsonInt32(1)), operation));
         } catch (CommandException unanswered) {
-            Known last = known;
-            known = new Known(
-                    last == null ? Optional.empty() : last.read,
-                    last == null ? Optional.empty() : last.write,
-                    services.clock().nanos());
+            synchronized (this) {
+                if (known == null) {
+                    known = new Known(
+                            Optional.empty(),
+                            Optional.empty(),
+                            services.clock().nanos() - FRESH_NANOS,
+                            new BsonTimestamp());
+                }
+            }
         }
     }
 
+    private boolean isExpired(Known cached) {
+        return services.clock().nanos() - cached.atNanos >= FRESH_NANOS;
+    }
+
     private Known known() {
-        Known last = known;
-        if (last == null) {
+        if (known == null) {
             ask();
-            return known;
         }
-        boolean old = services.clock().nanos() - last.atNanos >= FRESH_NANOS;
-        if (old && asking.compareAndSet(false, true)) {
+        return known;
+    }
+
+    /** Starts a reload if one is due. Called every second, so that an idle router also follows changes. */
+    public void refreshIfExpired() {
+        if (known != null && isExpired(known) && asking.compareAndSet(false, true)) {
             services.threads().aside("asking for the default concerns", () -> {
                 try {
                     ask();
@@ -77,7 +93,6 @@ public final class ClusterConcerns implements DefaultConcerns {
                 }
             });
         }
-        return last;
     }
 
     @Override

@@ -9,11 +9,15 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +47,29 @@ class DefaultConcernsTest {
             follow(client, client);
             assertThat(admin(other, "{getDefaultRWConcern: 1}").get("defaultWriteConcern", Document.class))
                     .containsEntry("w", 1);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anIdleRouterReloadsTheDefaults() {
+        try (EmbeddedCluster own = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withRouters(2));
+                MongoClient client = MongoClients.create(own.connectionString(0));
+                MongoClient idle = MongoClients.create(own.connectionString(1));
+                MongoClient config = MongoClients.create(own.configConnectionString())) {
+            MongoCollection<Document> things = idle.getDatabase("d").getCollection("things");
+            things.insertOne(new Document());
+            admin(client, "{setDefaultRWConcern: 1, defaultWriteConcern: {w: 2}}");
+            LongSupplier reloads = () -> admin(config, "{serverStatus: 1}")
+                    .getEmbedded(List.of("metrics", "commands", "getDefaultRWConcern", "total"), Number.class)
+                    .longValue();
+            long before = reloads.getAsLong();
+            // Each router has started its second reload, so the first has ended.
+            Awaiting.await(() -> reloads.getAsLong() >= before + 4);
+            assertThatThrownBy(() -> things.insertOne(new Document()))
+                    .isInstanceOfSatisfying(
+                            MongoException.class, e -> assertThat(e.getCode()).isEqualTo(100));
         }
     }
 
