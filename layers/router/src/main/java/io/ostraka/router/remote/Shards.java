@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.SharedRefresh;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -24,15 +24,12 @@ public final class Shards {
     /** The config servers as keepers of the catalog, apart from the shard {@code config} that they may be as well. */
     public static final ShardId CATALOG = new ShardId("config.shards");
 
-    /** How long an operation waits while another one asks the config servers. */
-    private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
-
     private static final long ADDRESS_CHECK_TIMEOUT_MILLIS = 1_000;
 
     private final Set<ShardId> unreachable = ConcurrentHashMap.newKeySet();
     private final ClusterClient client;
     private final ConfigServers config;
-    private final ReentrantLock refreshing = new ReentrantLock();
+    private final SharedRefresh<ShardId, Map<ShardId, ReplicaSetClient>> refreshes = new SharedRefresh<>();
     private volatile Map<ShardId, ReplicaSetClient> known = Map.of();
     private volatile long chunkBytes;
     private volatile BsonTimestamp topologyTime = new BsonTimestamp();
@@ -96,8 +93,7 @@ public final class Shards {
     }
 
     private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
-        operation.awaitLock(refreshing, LONGEST_WAIT_NANOS);
-        try {
+        return refreshes.run(CATALOG, operation, () -> {
             Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
             BsonDocument reply = config.ask(new GetShardsRequest().toBson(), operation);
             for (BsonValue row : reply.getArray("shards")) {
@@ -113,9 +109,7 @@ public final class Shards {
                 chunkBytes = reply.getNumber("chunkBytes").longValue();
             }
             return known;
-        } finally {
-            refreshing.unlock();
-        }
+        });
     }
 
     /** Makes the next request for a shard check whether its members have moved. */

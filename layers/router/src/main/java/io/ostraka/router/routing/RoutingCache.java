@@ -9,6 +9,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.SharedRefresh;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -43,14 +43,12 @@ public final class RoutingCache {
     /** Collections remembered; past it all are forgotten and asked for again. */
     private static final long MAX_ENTRIES = Math.min(50_000, MemoryBudget.HEAP.cacheBytes() / 1_024);
 
-    /** How long an operation waits while another one asks for the same collection. */
-    private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
-
     /** Limits the delay of a shard key error while the config servers are down. */
     private static final long KEY_CHECK_TIMEOUT_MILLIS = 1_000;
 
     private final Shards shards;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
+    private final SharedRefresh<Entry, Routing> refreshes = new SharedRefresh<>();
     private final RefreshCounters counters;
     private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
     private final PastPlacements<Routing> past = new PastPlacements<>(
@@ -61,9 +59,9 @@ public final class RoutingCache {
         this.counters = new RefreshCounters(clock);
     }
 
-    /** One collection's place in the cache, with the lock of whoever asks for it. */
+    /** One collection's slot in the cache. */
     private static final class Entry {
-        private final ReentrantLock asking = new ReentrantLock();
+
         private volatile Routing routing;
 
         /** The config servers' time when the routing was read. */
@@ -126,25 +124,30 @@ public final class RoutingCache {
     }
 
     private Routing refresh(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
-        operation.awaitLock(entry.asking, LONGEST_WAIT_NANOS);
-        try {
-            Routing now = entry.routing;
-            boolean isNewer = now != null && (old.isEmpty() || !sameObject(old.get(), now));
-            if (isNewer) {
-                return now;
+        while (true) {
+            Routing routing = refreshes.run(entry, operation, () -> load(entry, namespace, old, operation));
+            // A caller with an even older routing may have been content with the cached one.
+            if (old.isEmpty() || !sameObject(old.get(), routing)) {
+                return routing;
             }
-            Optional<RoutingTable> table = old.flatMap(Routing::table);
-            BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
-            BsonDocument reply = counters.measure(table.isPresent(), () -> shards.requestPlacement(request, operation));
-            entry.loadedAt =
-                    reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
-            Routing fresh = parse(namespace, table, reply);
-            // What is nowhere is not remembered: the next who asks may have made it.
-            entry.routing = fresh.isNowhere() ? null : fresh;
-            return fresh;
-        } finally {
-            entry.asking.unlock();
         }
+    }
+
+    private Routing load(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
+        Routing now = entry.routing;
+        boolean isNewer = now != null && (old.isEmpty() || !sameObject(old.get(), now));
+        if (isNewer) {
+            return now;
+        }
+        Optional<RoutingTable> table = old.flatMap(Routing::table);
+        BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
+        BsonDocument reply = counters.measure(table.isPresent(), () -> shards.requestPlacement(request, operation));
+        entry.loadedAt =
+                reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
+        Routing fresh = parse(namespace, table, reply);
+        // What is nowhere is not remembered: the next who asks may have made it.
+        entry.routing = fresh.isNowhere() ? null : fresh;
+        return fresh;
     }
 
     @SuppressWarnings("ReferenceEquality") // another answer with the same content is another answer

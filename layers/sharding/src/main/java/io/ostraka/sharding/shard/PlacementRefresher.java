@@ -2,9 +2,11 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.SharedRefresh;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
@@ -67,6 +69,7 @@ public final class PlacementRefresher {
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, KnownPlacement> known = new ConcurrentHashMap<>();
+    private final SharedRefresh<Namespace, KnownPlacement> requested = new SharedRefresh<>();
     private final List<ReentrantLock> locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
 
@@ -106,6 +109,19 @@ public final class PlacementRefresher {
     /** Forgets a collection: it was dropped or renamed. */
     public void forget(Namespace namespace) {
         known.remove(namespace);
+    }
+
+    /** Refreshes the placement for a routed request. Concurrent requests share a refresh. */
+    void refreshForRequest(Namespace namespace, Operation operation) {
+        Supplier<KnownPlacement> refresh = () -> refresh(namespace, operation);
+        var _ = operation.isInTransaction()
+                ? requested.run(
+                        namespace,
+                        operation,
+                        TRANSACTION_LOCK_TIMEOUT_NANOS,
+                        () -> transactionTimeout(namespace),
+                        refresh)
+                : requested.run(namespace, operation, refresh);
     }
 
     /** Learns the placement now. */
@@ -161,11 +177,15 @@ public final class PlacementRefresher {
         long start = clock.nanos();
         while (!lock.tryLock()) {
             if (clock.nanos() - start > TRANSACTION_LOCK_TIMEOUT_NANOS) {
-                throw ErrorCode.LOCK_TIMEOUT.because(
-                        "Timed out waiting for a metadata refresh of %s. Retry the transaction.", namespace);
+                throw transactionTimeout(namespace);
             }
             operation.sleep(LOCK_POLL_INTERVAL);
         }
+    }
+
+    private static CommandException transactionTimeout(Namespace namespace) {
+        return ErrorCode.LOCK_TIMEOUT.because(
+                "Timed out waiting for a metadata refresh of %s. Retry the transaction.", namespace);
     }
 
     private AtomicWrite writer(Operation operation) {

@@ -282,7 +282,7 @@ public final class ShardGuard implements PlacementGuard {
             if (!parts().isPrimary().getAsBoolean()) {
                 rejectStaleRouter(operation, namespace, received);
             }
-            parts().refresher().refresh(namespace, operation);
+            parts().refresher().refreshForRequest(namespace, operation);
             mine = awaitDecided(operation, namespace);
         }
         if (!received.agreesWith(mine)) {
@@ -523,7 +523,7 @@ public final class ShardGuard implements PlacementGuard {
         }
         if (received.isPresent() && parts().refresher().known(namespace).isEmpty()) {
             // It may be tracked and lie on other shards alone: what were made here would be seen by nobody.
-            KnownPlacement unused = parts().refresher().refresh(namespace, operation);
+            parts().refresher().refreshForRequest(namespace, operation);
         }
         arrive(operation, namespace);
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -15,6 +17,7 @@ import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In simulated time, an operation that is making progress completes, and one that cannot ends with a reason. */
 class SlowOperationsTest {
@@ -204,6 +208,37 @@ class SlowOperationsTest {
                         count("c", "{}"); // Starts a refresh ahead of the transaction's.
                     }
                 }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "d {find: 'plain'}",
+                "d {insert: 'new', documents: [{}]}",
+                "absent {find: 'c'}",
+                "absent {insert: 'c', documents: [{}]}",
+                "admin {listDatabases: 1}"
+            })
+    @Tag("long")
+    void concurrentRequestsShareMetadataRefreshes(String request) throws Exception {
+        simulate(() -> {
+            insert("plain", 1, "");
+            Client stale = client;
+            client = world.client();
+            run("admin", "{shardCollection: 'd.plain', key: {_id: 1}}");
+            client = stale;
+            AtomicInteger refreshes = new AtomicInteger();
+            network.observe(frame -> {
+                String text = new String(frame, StandardCharsets.ISO_8859_1);
+                if (text.contains(GetRoutingRequest.NAME) || text.contains(GetShardsRequest.NAME)) {
+                    refreshes.incrementAndGet();
+                    scheduler.pause(Duration.ofMillis(150).toNanos());
+                }
+            });
+            String[] parts = request.split(" ", 2);
+            World.together(Collections.nCopies(100, () -> run(parts[0], parts[1])));
+            assertThat(refreshes.get()).isBetween(1, 20);
+        });
     }
 
     @Test
