@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.SharedRefresh;
+import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -29,7 +29,7 @@ public final class Shards {
     private final Set<ShardId> unreachable = ConcurrentHashMap.newKeySet();
     private final ClusterClient client;
     private final ConfigServers config;
-    private final SharedRefresh<ShardId, Map<ShardId, ReplicaSetClient>> refreshes = new SharedRefresh<>();
+    private final SharedCall<ShardId, Map<ShardId, ReplicaSetClient>> refreshes = new SharedCall<>();
     private volatile Map<ShardId, ReplicaSetClient> known = Map.of();
     private volatile long chunkBytes;
     private volatile BsonTimestamp topologyTime = new BsonTimestamp();

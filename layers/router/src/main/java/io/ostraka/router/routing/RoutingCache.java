@@ -9,7 +9,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.SharedRefresh;
+import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
@@ -48,7 +48,7 @@ public final class RoutingCache {
 
     private final Shards shards;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
-    private final SharedRefresh<Entry, Routing> refreshes = new SharedRefresh<>();
+    private final SharedCall<Entry, Routing> refreshes = new SharedCall<>();
     private final RefreshCounters counters;
     private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
     private final PastPlacements<Routing> past = new PastPlacements<>(

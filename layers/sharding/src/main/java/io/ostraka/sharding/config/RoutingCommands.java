@@ -9,6 +9,7 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.RoutingTable;
@@ -28,7 +29,10 @@ import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.sharding.protocol.Replies.IsChangingReply;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -59,7 +63,11 @@ import org.bson.BsonTimestamp;
  * The collections of a database are those that are tracked, each with a shard that has some of it. Without {@code full} the chunks are those changed since the version named, which the caller lays over what it has.
  */
 final class RoutingCommands {
+    private static final String ROUTERS = "mongos";
+
     private final ConfigServices services;
+    private final Map<String, BsonDocument> pendingPings = new ConcurrentHashMap<>();
+    private final SharedCall<String, Boolean> pingCommits = new SharedCall<>();
 
     RoutingCommands(ConfigServices services) {
         this.services = services;
@@ -207,7 +215,19 @@ final class RoutingCommands {
         BsonDocument row = new BsonDocument("_id", new BsonString(request.router()));
         row.putAll(request.row());
         row.put("ping", new BsonDateTime(services.clock().wallMillis()));
-        services.store().commit(List.of(new CatalogStore.Change.Put("mongos", row)));
+        pendingPings.put(request.router(), row);
+        var _ = pingCommits.run(ROUTERS, operation, this::commitPings);
         return new BsonDocument();
+    }
+
+    /** Commits lock the collection, so distant config servers could store only a few single pings per second. */
+    private boolean commitPings() {
+        Map<String, BsonDocument> batch = new TreeMap<>(pendingPings);
+        services.store()
+                .commit(batch.values().stream()
+                        .<CatalogStore.Change>map(row -> new CatalogStore.Change.Put(ROUTERS, row))
+                        .toList());
+        batch.forEach(pendingPings::remove);
+        return true;
     }
 }

@@ -6,7 +6,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.SharedRefresh;
+import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
@@ -69,7 +69,7 @@ public final class PlacementRefresher {
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, KnownPlacement> known = new ConcurrentHashMap<>();
-    private final SharedRefresh<Namespace, KnownPlacement> requested = new SharedRefresh<>();
+    private final SharedCall<Namespace, KnownPlacement> requested = new SharedCall<>();
     private final List<ReentrantLock> locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
 

@@ -40,6 +40,7 @@ final class SimulatedGroup implements ReplicaGroup {
     private LogPosition position;
     private boolean deciding;
     private boolean closed;
+    private Duration latency = Duration.ZERO;
     private Duration largeWriteDelay = Duration.ZERO;
 
     /** Opens one that leads at once. */
@@ -141,12 +142,16 @@ final class SimulatedGroup implements ReplicaGroup {
         return proposed.fate;
     }
 
+    void slowWrites(Duration delay) {
+        latency = delay;
+    }
+
     void slowLargeWrites(Duration delay) {
         largeWriteDelay = delay;
     }
 
     private void decideLater() {
-        world.pause(100_000 + random.nextInt(random.nextInt(20) == 0 ? 20_000_000 : 1_000_000));
+        world.pause(latency.toNanos() + 100_000 + random.nextInt(random.nextInt(20) == 0 ? 20_000_000 : 1_000_000));
         if (largeWriteDelay.isPositive()
                 && waiting.stream()
                         .flatMap(each -> each.proposals.stream())

@@ -243,6 +243,21 @@ class SlowOperationsTest {
 
     @Test
     @Tag("long")
+    void manyRoutersRegisterWithDistantConfigServers() throws Exception {
+        simulate(() -> {
+            world.slowConfigWrites(Duration.ofMillis(150));
+            for (int i = 0; i < 100; i++) {
+                client = world.addRouter();
+            }
+            scheduler.pause(Duration.ofSeconds(15).toNanos());
+            run("admin", "{getClusterParameter: '*'}");
+            assertThat(run("config", "{count: 'mongos'}").getNumber("n").intValue())
+                    .isEqualTo(world.routers().size());
+        });
+    }
+
+    @Test
+    @Tag("long")
     void shardingWaitsForASlowIndexBuild() throws Exception {
         simulate(() -> {
             insert("plain", 10_000, "");

@@ -121,6 +121,17 @@ final class World implements AutoCloseable {
                                 "{update: 'settings', updates: [{q: {_id: 'balanceByLoad'}, u: {$set: {enabled: false}}}]}"));
     }
 
+    /** Starts another router and returns a client of it. */
+    Client addRouter() {
+        routers.add(RouterProcess.start(settings(), members.getFirst().connectionString()));
+        return new Client(client, routers.getLast().address(), scheduler, ids);
+    }
+
+    /** Delays every commit on the config servers. */
+    void slowConfigWrites(Duration delay) {
+        groups.getFirst().slowWrites(delay);
+    }
+
     /** Replaces a router by a new process at the same address. */
     void restartRouter(int index) {
         routers.get(index).close();

@@ -11,17 +11,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs one metadata refresh at a time for each key. Callers that arrive during a refresh share the next one, so they wait for
+ * Runs one slow call at a time for each key. Callers that arrive during a call share the next one, so they wait for
  * two round trips however many they are, and never get a result that was read before they arrived. Thread-safe.
  */
 @NullMarked
-public final class SharedRefresh<K, V> {
+public final class SharedCall<K, V> {
     private static final long TIMEOUT_SECONDS = 60;
 
     private final Map<K, CompletableFuture<Optional<V>>> running = new ConcurrentHashMap<>();
 
-    /** Returns the result of a refresh. Throws ExceededTimeLimit after waiting a minute for other callers. */
-    public V run(K key, Operation operation, Supplier<V> refresh) {
+    /** Returns the result of a call. Throws ExceededTimeLimit after waiting a minute for other callers. */
+    public V run(K key, Operation operation, Supplier<V> call) {
         return run(
                 key,
                 operation,
@@ -29,12 +29,11 @@ public final class SharedRefresh<K, V> {
                 () -> ErrorCode.EXCEEDED_TIME_LIMIT.because(
                         "Timed out after %d seconds waiting for a concurrent request to another server. Retry the operation.",
                         TIMEOUT_SECONDS),
-                refresh);
+                call);
     }
 
-    /** Returns the result of a refresh. An error is not shared, because its caller's deadline or kill may have caused it. */
-    public V run(
-            K key, Operation operation, long timeoutNanos, Supplier<CommandException> timeout, Supplier<V> refresh) {
+    /** Returns the result of a call. An error is not shared, because its caller's deadline or kill may have caused it. */
+    public V run(K key, Operation operation, long timeoutNanos, Supplier<CommandException> timeout, Supplier<V> call) {
         long start = operation.deadline().clock().nanos();
         CompletableFuture<Optional<V>> own = new CompletableFuture<>();
         for (boolean first = true; ; first = false) {
@@ -50,7 +49,7 @@ public final class SharedRefresh<K, V> {
         }
         Optional<V> result = Optional.empty();
         try {
-            result = Optional.of(refresh.get());
+            result = Optional.of(call.get());
             return result.get();
         } finally {
             running.remove(key);
