@@ -6,6 +6,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -42,15 +43,21 @@ public record ReplicaSetProbe(Hello hello) {
                 });
     }
 
+    /** Contacts the hosts in parallel, because the timeouts of several lost members would exceed the deadline of a report. */
     private Stream<BsonDocument> replies(String name, List<String> hosts, Operation operation) {
-        return hosts.stream()
-                .map(host -> ask(host, operation))
+        Deadline deadline = operation.deadline().atMost(TIMEOUT_MILLIS);
+        List<CompletableFuture<BsonDocument>> pending = hosts.stream()
+                .map(host ->
+                        CompletableFuture.supplyAsync(() -> hello.send(host, deadline), Thread::startVirtualThread))
+                .toList();
+        return pending.stream()
+                .map(reply -> await(reply, operation))
                 .filter(reply -> new BsonString(name).equals(reply.get("setName")));
     }
 
-    private BsonDocument ask(String host, Operation operation) {
+    private static BsonDocument await(CompletableFuture<BsonDocument> reply, Operation operation) {
         try {
-            return hello.send(host, operation.deadline().atMost(TIMEOUT_MILLIS));
+            return operation.await(reply);
         } catch (CommandException unreachable) {
             operation.checkAlive();
             return new BsonDocument();

@@ -10,8 +10,11 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.transaction.CommitRequests.KeepAliveRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
+import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
@@ -253,6 +256,21 @@ class SlowOperationsTest {
             run("admin", "{getClusterParameter: '*'}");
             assertThat(run("config", "{count: 'mongos'}").getNumber("n").intValue())
                     .isEqualTo(world.routers().size());
+        });
+    }
+
+    @Test
+    void addressReportOutlastsManySilentFormerMembers() throws Exception {
+        scheduler.run(() -> {
+            AtomicInteger probed = new AtomicInteger();
+            ReplicaSetProbe probe = new ReplicaSetProbe((host, deadline) -> {
+                probed.incrementAndGet();
+                scheduler.pause(deadline.nanosLeft());
+                throw ErrorCode.HOST_UNREACHABLE.because("%s is silent", host);
+            });
+            Operation report = Operation.ofProcess("addShard", "admin", Deadline.in(scheduler, 10_000));
+            probe.checkAbandoned("east", List.of("a", "b", "c", "d", "e", "f", "g"), List.of("a"), report);
+            assertThat(probed).hasValue(6);
         });
     }
 
