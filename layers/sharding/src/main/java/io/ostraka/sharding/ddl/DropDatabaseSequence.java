@@ -1,6 +1,7 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -65,6 +66,10 @@ public final class DropDatabaseSequence extends LinearCoordinator<DropDatabaseSe
 
     @Override
     Optional<State> refused(State in, CommandException why) {
+        if (why.code() == ErrorCode.LOCK_TIMEOUT) {
+            // Some collections are already gone. The lock's holder can be an earlier step that waits for a shard.
+            return Optional.of(State.DROP);
+        }
         error = Optional.of(why);
         return Optional.of(State.DONE);
     }

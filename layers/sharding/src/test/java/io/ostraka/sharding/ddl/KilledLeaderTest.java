@@ -402,6 +402,17 @@ class KilledLeaderTest {
         assertThat(outcome.tracked()).containsExactly(NEW + " " + MortalCluster.MADE);
     }
 
+    @Test
+    void dropDatabaseContinuesAfterALockTimeout() {
+        Coordinator drop = new DropDatabaseSequence("db");
+        List<Effect> steps = drop.on(new Event.Started());
+        String step = steps.getFirst().step();
+        assertThat(drop.on(new Event.Refused(step, ErrorCode.LOCK_TIMEOUT.because("busy"))))
+                .isEqualTo(steps);
+        assertThat(drop.on(new Event.Committed(step))).isEmpty();
+        assertThat(drop.result()).containsKey("dropped");
+    }
+
     /** Who waits is told what is in the way; what was begun is done as soon as it can be. */
     @Test
     void aStepThatIsRefusedForLongIsToldAndGoesOn() {
