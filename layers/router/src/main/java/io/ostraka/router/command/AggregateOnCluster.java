@@ -80,7 +80,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         }
         if (readsConfigServers(request) && !Pipeline.endsByWriting(request.pipeline())) {
             ColocatedJoins.checkPermit(namespace(request), request.pipeline(), operation);
-            return config.open(operation, request.namespace(), request.firstBatch(), false);
+            return config.open(operation, request.namespace(), request.firstBatch());
         }
         if (Pipeline.endsByWriting(request.pipeline())) {
             write(request, operation);

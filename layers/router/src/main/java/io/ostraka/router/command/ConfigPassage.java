@@ -3,14 +3,20 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
+import io.ostraka.router.write.WriteTargets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Commands over the databases that live on the config servers: passed on as they are. */
 final class ConfigPassage {
@@ -33,33 +39,63 @@ final class ConfigPassage {
         return database.equals("config") || database.equals("admin");
     }
 
-    /** Passes a command on and answers what the config servers do. */
-    RawDocument run(Operation operation, boolean repeatable) {
-        return run(operation, Map.of(), repeatable);
+    /** Rejects a statement of a transaction on the config servers' databases, where it would commit at once. */
+    static void rejectInTransaction(Operation operation) {
+        if (operation.isInTransaction() && concerns(operation.database())) {
+            throw ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot perform operations on the collections of '%s' in a transaction", operation.database());
+        }
     }
 
-    RawDocument run(Operation operation, Map<String, List<RawDocument>> sequences, boolean repeatable) {
-        RawDocument command = Forward.of(operation).build();
-        return services.config().set().run(operation.database(), command, sequences, repeatable, operation);
+    /** Passes a command on and answers what the config servers do. */
+    RawDocument run(Operation operation, boolean repeatable) {
+        return run(Forward.of(operation).build(), repeatable, operation);
+    }
+
+    /** Forwards a {@code findAndModify} with its session, so that a retry is not applied twice. */
+    RawDocument modify(Operation operation) {
+        RawBuilder command = Forward.of(operation);
+        WriteTargets.addSession(command, operation);
+        return run(command.build(), false, operation);
+    }
+
+    private RawDocument run(RawDocument command, boolean repeatable, Operation operation) {
+        return services.config().set().run(operation.database(), command, Map.of(), repeatable, operation);
     }
 
     /** Opens a cursor on the config servers. The caller closes it. */
     MergedCursor cursor(String database, RawDocument command, Operation operation) {
+        return cursor(database, command, false, operation);
+    }
+
+    private MergedCursor cursor(String database, RawDocument command, boolean tailable, Operation operation) {
         return new MergedCursor(
                 List.of(ShardCursor.onConfig(services.config(), database, command, operation)),
-                MergedCursor.Shape.PLAIN,
+                new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), tailable),
                 services.threads(),
                 services.clock());
     }
 
+    /** Forwards a {@code find} and applies its cursor options to the router's cursor. */
+    RawDocument find(FindRequest request, Operation operation) {
+        return services.cursors()
+                .open(
+                        cursor(request.database(), Forward.of(operation).build(), request.tailable(), operation),
+                        request.namespace(),
+                        BatchReply.first(request.namespace(), request.firstBatch()),
+                        request.singleBatch(),
+                        request.noCursorTimeout(),
+                        operation);
+    }
+
     /** Passes a command on that opens a cursor; the client gets one of this router's. */
-    RawDocument open(Operation operation, String namespace, int firstBatch, boolean single) {
+    RawDocument open(Operation operation, String namespace, int firstBatch) {
         return services.cursors()
                 .open(
                         cursor(operation.database(), Forward.of(operation).build(), operation),
                         namespace,
                         BatchReply.first(namespace, firstBatch),
-                        single,
+                        false,
                         false,
                         operation);
     }

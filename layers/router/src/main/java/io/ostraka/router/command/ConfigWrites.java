@@ -16,6 +16,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.write.WriteTargets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +82,7 @@ final class ConfigWrites {
 
     private RawDocument pass(Operation operation, String field, List<RawDocument> statements) {
         RawBuilder command = Forward.without(operation.request(), Set.of(field));
+        WriteTargets.addSession(command, statements.size(), operation);
         return Forward.reply(services.config()
                 .set()
                 .run(operation.database(), command.build(), Map.of(field, statements), false, operation));

@@ -54,7 +54,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
     public RawDocument run(FindAndModifyRequest request, Operation operation) {
         if (ConfigPassage.concerns(request.database())) {
             ConfigWrites.checkModify(request.database(), request.collection());
-            return config.run(operation, false);
+            return config.modify(operation);
         }
         Namespace namespace = new Namespace(request.database(), request.collection());
         Filter filter =

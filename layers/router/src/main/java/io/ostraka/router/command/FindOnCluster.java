@@ -58,7 +58,7 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     @Override
     public RawDocument run(FindRequest request, Operation operation) {
         if (ConfigPassage.concerns(request.database())) {
-            return config.open(operation, request.namespace(), request.firstBatch(), request.singleBatch());
+            return config.find(request, operation);
         }
         return ShownView.reading(
                 services,

@@ -259,7 +259,7 @@ final class IndexCommands {
         BatchReply batch =
                 BatchReply.first(request.namespace(), request.batchSize().orElse(Integer.MAX_VALUE));
         if (ConfigPassage.concerns(request.database())) {
-            return config.open(operation, request.namespace(), batch.maxDocuments(), false);
+            return config.open(operation, request.namespace(), batch.maxDocuments());
         }
         Namespace namespace = new Namespace(request.database(), request.collection());
         MergedCursor cursor = services.retry().run(namespace, operation, routing -> {

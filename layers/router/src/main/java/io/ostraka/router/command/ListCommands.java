@@ -61,7 +61,7 @@ final class ListCommands {
                 BatchReply.first(request.namespace(), request.batchSize().orElse(Integer.MAX_VALUE));
         boolean hidesRows = operation.client().permit().hidesRows();
         if (!hidesRows && ConfigPassage.concerns(request.database())) {
-            return config.open(operation, request.namespace(), batch.maxDocuments(), false);
+            return config.open(operation, request.namespace(), batch.maxDocuments());
         }
         List<RawDocument> rows =
                 hidesRows ? visibleCollections(request, operation) : matchingCollections(request, operation);

@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
@@ -72,9 +71,8 @@ public final class RoutedStatement<R> implements CommandDecorator<R> {
         if (!operation.isInTransaction()) {
             return inner.run(request, operation);
         }
-        if (ConfigPassage.concerns(operation.database()) && !ON_ADMIN.contains(name())) {
-            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
-                    "Cannot perform operations on the collections of '%s' in a transaction", operation.database());
+        if (!ON_ADMIN.contains(name())) {
+            ConfigPassage.rejectInTransaction(operation);
         }
         if (operation.options().writeConcern().isPresent()) {
             throw ErrorCode.INVALID_OPTIONS.because(

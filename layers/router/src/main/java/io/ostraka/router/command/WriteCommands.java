@@ -152,6 +152,7 @@ final class WriteCommands {
         }
 
         private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {
+            ConfigPassage.rejectInTransaction(part);
             return switch (kind) {
                 case INSERT -> insert.run(InsertRequest.parse(fields), part);
                 case UPDATE -> update.run(UpdateRequest.parse(fields), part);

@@ -1,0 +1,83 @@
+package io.ostraka.acceptance.sessions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.CursorType;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.CreateCollectionOptions;
+import io.ostraka.acceptance.support.SharedCluster;
+import java.util.concurrent.TimeUnit;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Retries, transactions and cursors on a collection that a router keeps on the config servers. */
+@ExtendWith(SharedCluster.class)
+class ConfigCollectionsTest {
+    private static final String BULK_WRITE = "{bulkWrite: 1, nsInfo: [{ns: 'admin.forwarded'}], ops: ["
+            + "{update: 0, filter: {}, updateMods: {$inc: {n: 1}}}, {update: 0, filter: {}, updateMods: {$inc: {n: 2}}}]}";
+
+    private MongoDatabase admin;
+    private MongoCollection<Document> collection;
+
+    @BeforeEach
+    void connect(SharedCluster shared) {
+        admin = shared.client().getDatabase("admin");
+        collection = admin.getCollection("forwarded");
+    }
+
+    @AfterEach
+    void drop() {
+        collection.drop();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                BULK_WRITE,
+                "{update: 'forwarded', updates: [{q: {}, u: {$inc: {n: 1}}}, {q: {}, u: {$inc: {n: 2}}}]}",
+                "{findAndModify: 'forwarded', update: {$inc: {n: 3}}}"
+            })
+    void retryIsAppliedOnce(String command, SharedCluster shared) {
+        collection.insertOne(new Document("n", 0));
+        try (ClientSession session = shared.client().startSession()) {
+            Document write = Document.parse(command)
+                    .append("txnNumber", session.getServerSession().advanceTransactionNumber());
+            admin.runCommand(session, write);
+            admin.runCommand(session, write);
+        }
+        assertThat(collection.find().first()).containsEntry("n", 3);
+    }
+
+    @Test
+    void bulkWriteDoesNotEscapeItsTransaction(SharedCluster shared) {
+        collection.insertOne(new Document("n", 0));
+        try (ClientSession session = shared.client().startSession()) {
+            session.startTransaction();
+            assertThat(admin.runCommand(session, Document.parse(BULK_WRITE))).containsEntry("nErrors", 1);
+        }
+        assertThat(collection.find().first()).containsEntry("n", 0);
+    }
+
+    @Test
+    void tailableCursorReturnsAPartialBatch() {
+        admin.createCollection(
+                "forwarded", new CreateCollectionOptions().capped(true).sizeInBytes(4096));
+        collection.insertOne(new Document("n", 0));
+        try (var cursor = collection
+                .find()
+                .cursorType(CursorType.TailableAwait)
+                .maxTime(1, TimeUnit.MINUTES)
+                .cursor()) {
+            assertThat(cursor.next()).containsEntry("n", 0);
+            collection.insertOne(new Document("n", 1));
+            assertThat(cursor.next()).containsEntry("n", 1);
+        }
+    }
+}
