@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.dispatch.RetryLabels;

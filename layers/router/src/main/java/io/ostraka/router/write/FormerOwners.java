@@ -33,6 +33,17 @@ record FormerOwners(ClusterServices services) {
         return find(new BsonRegularExpression("^" + Pattern.quote(database) + "([.]|$)"), operation);
     }
 
+    /** Whether an unfinished {@code dropDatabase} may already have removed the routing tables of some collections. */
+    boolean isDropping(String database, Operation operation) {
+        BsonDocument id = new BsonDocument("_id.type", new BsonString("dropDatabaseSequence"))
+                .append("_id.ns", new BsonString(database));
+        BsonDocument count = new BsonDocument("count", new BsonString("coordinators")).append("query", id);
+        BsonDocument reply = services.config()
+                .run("config", RawDocument.of(count), true, operation)
+                .toBson();
+        return reply.getNumber("n").intValue() > 0;
+    }
+
     private List<ShardId> find(BsonValue names, Operation operation) {
         BsonDocument command = BsonDocument.parse(LAST_OWNERS);
         command.getArray("pipeline").addFirst(new BsonDocument("$match", new BsonDocument("nss", names)));

@@ -44,6 +44,8 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
                     ? Optional.empty()
                     : await(new TreeSet<>(shards(command, operation)), concern, operation);
         }
+        boolean dropping = command.name().equals("dropDatabase")
+                && new FormerOwners(services).isDropping(operation.database(), operation);
         Set<ShardId> shards = new TreeSet<>(shards(command, operation));
         boolean missingDatabase = shards.isEmpty();
         return () -> {
@@ -54,7 +56,7 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
                     shards.addAll(new FormerOwners(services)
                             .ofCollection(TimeSeries.behind(target).orElse(target), operation));
                 }
-            } else if (command.name().equals("dropDatabase") && missingDatabase) {
+            } else if (command.name().equals("dropDatabase") && (missingDatabase || dropping)) {
                 shards.addAll(new FormerOwners(services).ofDatabase(operation.database(), operation));
             }
             return await(shards, concern, operation);

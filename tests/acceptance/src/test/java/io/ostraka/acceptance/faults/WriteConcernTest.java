@@ -7,9 +7,11 @@ import com.mongodb.ReadPreference;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -137,6 +139,40 @@ class WriteConcernTest {
             check(client, SHARDING.subList(0, 2), "{w: 1}", 0);
             check(client, List.of("{dropDatabase: 1", "{dropDatabase: 1"), "{w: 2}", 100);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void joiningAnUnfinishedDropWaitsForTheFormerOwners() {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient client = cluster.client()) {
+            cluster.shard("shard0", 2);
+            cluster.shard("shard1", 1);
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'w', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'w.c', key: {_id: 'hashed'}}");
+            try (MongoClient shard =
+                            ClusterByHand.direct(cluster.members("shard1").getFirst());
+                    MongoClient config = ClusterByHand.direct(cluster.configServer())) {
+                new Admin(shard).run("{fsync: 1, lock: true}");
+                Awaiting.await(() -> InspectedDeployment.code(client, "w", "{dropDatabase: 1, maxTimeMS: 500}") != 0
+                        && admin.config("collections").countDocuments(new Document("_id", "w.c")) == 0);
+                Awaiting.await(() -> !hasDropRequest(config));
+                var retry = CompletableFuture.supplyAsync(
+                        () -> concernError(client, "{dropDatabase: 1, writeConcern: {w: 2}}"),
+                        Thread::startVirtualThread);
+                Awaiting.await(() -> hasDropRequest(config));
+                new Admin(shard).run("{fsyncUnlock: 1}");
+                assertThat(retry.join()).isEqualTo(100);
+            }
+        }
+    }
+
+    private static boolean hasDropRequest(MongoClient config) {
+        return !new Admin(config)
+                .run("{currentOp: 1, 'command._configsvrDropDatabase': 'w'}")
+                .getList("inprog", Document.class)
+                .isEmpty();
     }
 
     @Test
