@@ -54,7 +54,10 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
     public RawDocument run(FindAndModifyRequest request, Operation operation) {
         if (ConfigPassage.concerns(request.database())) {
             ConfigWrites.checkModify(request.database(), request.collection());
-            return config.modify(operation);
+            // A session record would show the password hashes to every reader of the config database.
+            return request.collection().equals("system.users")
+                    ? config.run(operation, false)
+                    : config.modify(operation);
         }
         Namespace namespace = new Namespace(request.database(), request.collection());
         Filter filter =

@@ -80,4 +80,19 @@ class ConfigCollectionsTest {
             assertThat(cursor.next()).containsEntry("n", 1);
         }
     }
+
+    @Test
+    void userDocumentStaysOutOfTheSessionRecords(SharedCluster shared) {
+        admin.runCommand(Document.parse("{createUser: 'forwarded', pwd: 'secret', roles: []}"));
+        try (ClientSession session = shared.client().startSession()) {
+            assertThat(admin.getCollection("system.users").findOneAndDelete(session, new Document("user", "forwarded")))
+                    .containsKey("credentials");
+        }
+        assertThat(shared.client()
+                        .getDatabase("config")
+                        .getCollection("transactions")
+                        .find()
+                        .map(Document::toJson))
+                .noneMatch(record -> record.contains("storedKey"));
+    }
 }
