@@ -49,18 +49,23 @@ final class ConfigPassage {
 
     /** Passes a command on and answers what the config servers do. */
     RawDocument run(Operation operation, boolean repeatable) {
-        return run(Forward.of(operation).build(), repeatable, operation);
+        RawDocument command = Forward.of(operation).build();
+        return services.config().set().run(operation.database(), command, Map.of(), repeatable, operation);
     }
 
     /** Forwards a {@code findAndModify} with its session, so that a retry is not applied twice. */
     RawDocument modify(Operation operation) {
         RawBuilder command = Forward.of(operation);
         WriteTargets.addSession(command, operation);
-        return run(command.build(), false, operation);
+        return write(command.build(), Map.of(), operation);
     }
 
-    private RawDocument run(RawDocument command, boolean repeatable, Operation operation) {
-        return services.config().set().run(operation.database(), command, Map.of(), repeatable, operation);
+    /** Sends a write that already has its session fields. A retryable write is sent again after a failover. */
+    RawDocument write(RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+        operation.proposes();
+        boolean retryable = operation.options().txnNumber().isPresent();
+        return Forward.reply(
+                services.config().set().run(operation.database(), command, sequences, retryable, operation));
     }
 
     /** Opens a cursor on the config servers. The caller closes it. */

@@ -83,9 +83,7 @@ final class ConfigWrites {
     private RawDocument pass(Operation operation, String field, List<RawDocument> statements) {
         RawBuilder command = Forward.without(operation.request(), Set.of(field));
         WriteTargets.addSession(command, statements.size(), operation);
-        return Forward.reply(services.config()
-                .set()
-                .run(operation.database(), command.build(), Map.of(field, statements), false, operation));
+        return new ConfigPassage(services).write(command.build(), Map.of(field, statements), operation);
     }
 
     private static boolean isChecked(String database, String collection) {

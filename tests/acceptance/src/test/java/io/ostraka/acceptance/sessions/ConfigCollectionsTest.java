@@ -1,19 +1,27 @@
 package io.ostraka.acceptance.sessions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.CursorType;
+import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CreateCollectionOptions;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.SharedCluster;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +61,36 @@ class ConfigCollectionsTest {
             admin.runCommand(session, write);
         }
         assertThat(collection.find().first()).containsEntry("n", 3);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(
+            strings = {
+                "{update: 'forwarded', updates: [{q: {}, u: {$inc: {n: 1}}, upsert: true}]}",
+                "{findAndModify: 'forwarded', update: {$inc: {n: 1}}, upsert: true}"
+            })
+    void routerRetriesAnInterruptedWrite(String command, @TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient client = cluster.client();
+                MongoClient config = ClusterByHand.direct(cluster.configServer());
+                ClientSession session = client.startSession()) {
+            String interrupt = """
+                    {configureFailPoint: 'failCommand', mode: @, data: {failCommands: ['update', 'findAndModify'],
+                     namespace: 'admin.forwarded', failInternalCommands: true, errorCode: 11602}}""";
+            MongoDatabase routed = client.getDatabase("admin");
+            Document write = Document.parse(command)
+                    .append("txnNumber", session.getServerSession().advanceTransactionNumber());
+            new Admin(config).run(interrupt.replace("@", "'alwaysOn'"));
+            // The router cannot know the outcome, so it must not add NoWritesPerformed.
+            assertThatThrownBy(() -> routed.runCommand(session, write))
+                    .isInstanceOfSatisfying(
+                            MongoException.class,
+                            error -> assertThat(error.getErrorLabels()).containsExactly("RetryableWriteError"));
+            new Admin(config).run(interrupt.replace("@", "{times: 1}"));
+            routed.runCommand(session, write);
+            assertThat(routed.getCollection("forwarded").find().first()).containsEntry("n", 1);
+        }
     }
 
     @Test
