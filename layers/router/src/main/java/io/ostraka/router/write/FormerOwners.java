@@ -25,8 +25,20 @@ record FormerOwners(ClusterServices services) {
               {$group: {_id: '$shards'}}]}
             """;
 
+    private static final String LAST_GLOBAL_INDEXES = """
+            {aggregate: 'placementHistory', cursor: {batchSize: 100000}, pipeline: [
+                {$sort: {timestamp: -1}},
+                {$limit: 1},
+                {$unwind: '$globalIndexes'},
+                {$group: {_id: '$globalIndexes'}}]}
+            """;
+
+    /** Returns the former owners of a collection and of the global indexes that were dropped with it. */
     List<ShardId> ofCollection(Namespace namespace, Operation operation) {
-        return find(new BsonString(namespace.toString()), operation);
+        BsonString name = new BsonString(namespace.toString());
+        BsonArray names = new BsonArray(groupKeys(LAST_GLOBAL_INDEXES, name, operation));
+        names.add(name);
+        return find(new BsonDocument("$in", names), operation);
     }
 
     List<ShardId> ofDatabase(String database, Operation operation) {
@@ -44,17 +56,25 @@ record FormerOwners(ClusterServices services) {
         return reply.getNumber("n").intValue() > 0;
     }
 
-    private List<ShardId> find(BsonValue names, Operation operation) {
-        BsonDocument command = BsonDocument.parse(LAST_OWNERS);
+    private List<BsonValue> groupKeys(String aggregate, BsonValue names, Operation operation) {
+        BsonDocument command = BsonDocument.parse(aggregate);
         command.getArray("pipeline").addFirst(new BsonDocument("$match", new BsonDocument("nss", names)));
-        BsonArray owners = services.config()
+        return services
+                .config()
                 .run("config", RawDocument.of(command), true, operation)
                 .toBson()
                 .getDocument("cursor")
-                .getArray("firstBatch");
+                .getArray("firstBatch")
+                .stream()
+                .map(group -> group.asDocument().get("_id"))
+                .toList();
+    }
+
+    private List<ShardId> find(BsonValue names, Operation operation) {
+        List<BsonValue> owners = groupKeys(LAST_OWNERS, names, operation);
         // A former owner may have been removed from the cluster.
         return services.shards().all(operation).stream()
-                .filter(shard -> owners.contains(new BsonDocument("_id", new BsonString(shard.name()))))
+                .filter(shard -> owners.contains(new BsonString(shard.name())))
                 .toList();
     }
 }

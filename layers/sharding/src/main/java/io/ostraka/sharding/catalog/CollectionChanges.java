@@ -82,7 +82,7 @@ public final class CollectionChanges {
             List<CatalogStore.Change> changes = forgetting(namespace);
             changes.add(
                     new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString())));
-            changes.add(catalog.history().of(namespace, uuid, List.of()));
+            changes.add(catalog.history().dropped(existing.get().row()));
             changes.add(catalog.changelog().change("dropCollection", namespace.toString(), new BsonDocument()));
             catalog.store().commit(changes);
             catalog.forget(namespace);

@@ -35,15 +35,28 @@ public final class PlacementHistory {
 
     /** From now on a collection is there. */
     CatalogStore.Change of(Namespace namespace, UUID uuid, Collection<ShardId> shards) {
-        return entry(namespace.toString(), Optional.of(uuid), shards);
+        return new CatalogStore.Change.Put(HISTORY, entry(namespace.toString(), Optional.of(uuid), shards));
+    }
+
+    /** Records a drop. {@code globalIndexes} names the entry collections, whose shards a repeated drop waits for. */
+    CatalogStore.Change dropped(CollectionRow row) {
+        BsonDocument entry = entry(row.namespace().toString(), Optional.of(row.uuid()), List.of());
+        if (!row.globalIndexes().isEmpty()) {
+            entry.append(
+                    "globalIndexes",
+                    new BsonArray(row.globalIndexes().stream()
+                            .map(index -> new BsonString(index.entries().toString()))
+                            .toList()));
+        }
+        return new CatalogStore.Change.Put(HISTORY, entry);
     }
 
     /** From now on a database is there, or nowhere. */
     public CatalogStore.Change of(String database, Collection<ShardId> shards) {
-        return entry(database, Optional.empty(), shards);
+        return new CatalogStore.Change.Put(HISTORY, entry(database, Optional.empty(), shards));
     }
 
-    private CatalogStore.Change entry(String nss, Optional<UUID> uuid, Collection<ShardId> shards) {
+    private BsonDocument entry(String nss, Optional<UUID> uuid, Collection<ShardId> shards) {
         BsonDocument entry =
                 new BsonDocument("_id", new BsonObjectId(ids.objectId())).append("nss", new BsonString(nss));
         uuid.ifPresent(known -> entry.append("uuid", new BsonBinary(known)));
@@ -54,7 +67,7 @@ public final class PlacementHistory {
                                 .sorted()
                                 .map(shard -> new BsonString(shard.name()))
                                 .toList()));
-        return new CatalogStore.Change.Put(HISTORY, entry);
+        return entry;
     }
 
     /** Forgets what has not been so for a day. @param wallMillis now */

@@ -191,7 +191,10 @@ class WriteConcernTest {
                     List.of(
                             "{createIndexes: 'c', indexes: [{key: {x: 1}, name: 'x', global: {zone: 'z'}}]",
                             "{aggregate: 1, pipeline: [{$documents: [{k: 1, x: 1}]}, {$merge: 'c'}], cursor: {}",
-                            "{dropIndexes: 'c', index: 'x'"),
+                            "{dropIndexes: 'c', index: 'x'",
+                            "{createIndexes: 'c', indexes: [{key: {x: 1}, name: 'x', global: {zone: 'z'}}]",
+                            "{drop: 'c'",
+                            "{drop: 'c'"),
                     "{w: 2}",
                     100);
         }
