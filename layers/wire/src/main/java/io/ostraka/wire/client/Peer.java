@@ -25,6 +25,8 @@ final class Peer {
     /** Behind smaller requests, replies arrive often enough to show progress on a slow link. */
     private static final int LARGE_REQUEST_BYTES = 64 << 10;
 
+    private static final long SOCKET_TIMEOUT_PRECISION_NANOS = 2_000_000;
+
     private final String address;
     private final ClusterClient.Parts parts;
     private final ReaderThreads readers;
@@ -202,7 +204,8 @@ final class Peer {
 
     /** A place for one connection. */
     private static final class Slot {
-        private final ReentrantLock connecting = new ReentrantLock();
+        private final ReentrantLock connecting = new ReentrantLock(true);
+        private final AtomicBoolean connectingInBackground = new AtomicBoolean();
         private volatile PeerConnection connection;
         private final LongAdder created = new LongAdder();
         private volatile boolean closed;
@@ -243,6 +246,39 @@ final class Peer {
                     created.increment();
                 }
                 return connection;
+            } catch (CommandException failed) {
+                if (deadline.nanosLeft() < SOCKET_TIMEOUT_PRECISION_NANOS && !closed) {
+                    connectInBackground(address, parts, readers);
+                }
+                throw failed;
+            } finally {
+                connecting.unlock();
+            }
+        }
+
+        /** A handshake takes several round trips, so requests whose deadlines allow only one could never connect. */
+        private void connectInBackground(String address, ClusterClient.Parts parts, ReaderThreads readers) {
+            if (connectingInBackground.compareAndSet(false, true)) {
+                Thread.ofVirtual().name("connects to " + address).start(() -> {
+                    try {
+                        offer(PeerConnection.connect(address, parts, readers, Deadline.never(parts.clock()), false));
+                    } catch (CommandException unreachable) { // The next request tries again.
+                    } finally {
+                        connectingInBackground.set(false);
+                    }
+                });
+            }
+        }
+
+        private void offer(PeerConnection opened) {
+            connecting.lock();
+            try {
+                created.increment();
+                if (closed || standing().isPresent()) {
+                    opened.close();
+                } else {
+                    connection = opened;
+                }
             } finally {
                 connecting.unlock();
             }
