@@ -93,9 +93,9 @@ public final class Shards {
     }
 
     private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
-        return refreshes.run(CATALOG, operation, () -> {
+        return refreshes.run(CATALOG, operation, loading -> {
             Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
-            BsonDocument reply = config.ask(new GetShardsRequest().toBson(), operation);
+            BsonDocument reply = config.ask(new GetShardsRequest().toBson(), loading);
             for (BsonValue row : reply.getArray("shards")) {
                 ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
                 String host = row.asDocument().getString("host").getValue();

@@ -125,7 +125,7 @@ public final class RoutingCache {
 
     private Routing refresh(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         while (true) {
-            Routing routing = refreshes.run(entry, operation, () -> load(entry, namespace, old, operation));
+            Routing routing = refreshes.run(entry, operation, loading -> load(entry, namespace, old, loading));
             // A caller with an even older routing may have been content with the cached one.
             if (old.isEmpty() || !sameObject(old.get(), routing)) {
                 return routing;

@@ -216,7 +216,7 @@ final class RoutingCommands {
         row.putAll(request.row());
         row.put("ping", new BsonDateTime(services.clock().wallMillis()));
         pendingPings.put(request.router(), row);
-        var _ = pingCommits.run(ROUTERS, operation, this::commitPings);
+        var _ = pingCommits.run(ROUTERS, operation, _ -> commitPings());
         return new BsonDocument();
     }
 

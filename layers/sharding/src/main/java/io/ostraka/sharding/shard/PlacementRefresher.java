@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -113,7 +114,7 @@ public final class PlacementRefresher {
 
     /** Refreshes the placement for a routed request. Concurrent requests share a refresh. */
     void refreshForRequest(Namespace namespace, Operation operation) {
-        Supplier<KnownPlacement> refresh = () -> refresh(namespace, operation);
+        Function<Operation, KnownPlacement> refresh = loading -> refresh(namespace, loading);
         var _ = operation.isInTransaction()
                 ? requested.run(
                         namespace,

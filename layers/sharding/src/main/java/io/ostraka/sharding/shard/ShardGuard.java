@@ -11,6 +11,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PastPlacements;
@@ -77,6 +78,11 @@ public final class ShardGuard implements PlacementGuard {
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
     private final Map<String, KnownDatabase> databases = new ConcurrentHashMap<>();
+
+    private final SharedCall<String, KnownDatabase> databaseRefreshes = new SharedCall<>();
+
+    /** The next such check makes the router refresh instead, because its deadlines may never allow a check to finish. */
+    private final Set<Namespace> failedRouterChecks = ConcurrentHashMap.newKeySet();
     /**
      * Databases that are about to have another primary, by version. No collection is made in them, and the config servers are asked
      * for each request: they know when it is over, also if whoever closed the database is gone.
@@ -280,7 +286,7 @@ public final class ShardGuard implements PlacementGuard {
         PlacementVersion mine = awaitDecided(operation, namespace);
         if (!received.agreesWith(mine) && mayBeNewer(received, mine)) {
             if (!parts().isPrimary().getAsBoolean()) {
-                rejectStaleRouter(operation, namespace, received);
+                rejectStaleRouter(operation, namespace, received, mine);
             }
             parts().refresher().refreshForRequest(namespace, operation);
             mine = awaitDecided(operation, namespace);
@@ -377,9 +383,18 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     /** On a secondary a refresh fails because it writes, and a stale router would only resend the request to another member. */
-    private void rejectStaleRouter(Operation operation, Namespace namespace, PlacementVersion received) {
-        BsonDocument reply =
-                parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
+    private void rejectStaleRouter(
+            Operation operation, Namespace namespace, PlacementVersion received, PlacementVersion mine) {
+        if (failedRouterChecks.remove(namespace)) {
+            throw stale(namespace, received, mine);
+        }
+        BsonDocument reply;
+        try {
+            reply = parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
+        } catch (CommandException error) {
+            failedRouterChecks.add(namespace);
+            throw error;
+        }
         PlacementVersion current = KnownPlacement.of(namespace, reply, Optional.empty())
                 .table()
                 .map(table ->
@@ -454,6 +469,10 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     private KnownDatabase refreshDatabase(Operation operation, String database, BsonDocument received) {
+        return databaseRefreshes.runUnshared(database, operation, loading -> loadDatabase(loading, database, received));
+    }
+
+    private KnownDatabase loadDatabase(Operation operation, String database, BsonDocument received) {
         long before = forgotten();
         long term;
         long departures;

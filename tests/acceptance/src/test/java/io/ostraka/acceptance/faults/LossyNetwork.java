@@ -8,8 +8,10 @@ import io.ostraka.wire.transport.Network;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class LossyNetwork implements Network {
     private final double delays;
     private volatile boolean whole = true;
     private volatile long largeReplySeconds;
+    private final Map<String, Duration> replyDelays = new ConcurrentHashMap<>();
     private volatile BiConsumer<String, byte[]> observer = (_, _) -> {};
     private volatile Predicate<byte[]> dropped = _ -> false;
     private final AtomicLong lost = new AtomicLong();
@@ -63,6 +66,11 @@ public final class LossyNetwork implements Network {
     /** From now on nothing is lost or late. */
     public void heal() {
         whole = true;
+    }
+
+    /** Delays each reply from an address. */
+    public void slowReplies(String address, Duration delay) {
+        replyDelays.put(address, delay);
     }
 
     /** Makes each large reply arrive gradually over a period. */
@@ -140,6 +148,9 @@ public final class LossyNetwork implements Network {
         @Override
         public byte[] receive() throws IOException {
             byte[] frame = link.receive();
+            if (replyDelays.containsKey(address)) {
+                pause(replyDelays.get(address).toNanos());
+            }
             if (happens(loses)) {
                 throw lose();
             }

@@ -244,6 +244,24 @@ class SlowOperationsTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{find: 'c'}", "{find: 'absent'}", "{insert: 'new', documents: [{}]}"})
+    @Tag("long")
+    void shortDeadlinesDoNotPreventMetadataRefreshes(String request) throws Exception {
+        simulate(() -> {
+            network.slowReplies(world.configAddress(), Duration.ofMillis(150));
+            patience = Duration.ofMillis(100);
+            for (int attempt = 0; attempt < 40; attempt++) {
+                try {
+                    var _ = client.once("d", BsonDocument.parse(request), patience.toMillis());
+                } catch (CommandException error) {
+                    assertThat(error.code()).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED);
+                }
+            }
+            run("d", request);
+        });
+    }
+
     @Test
     @Tag("long")
     void manyRoutersRegisterWithDistantConfigServers() throws Exception {

@@ -127,6 +127,10 @@ final class World implements AutoCloseable {
         return new Client(client, routers.getLast().address(), scheduler, ids);
     }
 
+    String configAddress() {
+        return members.getFirst().address();
+    }
+
     /** Delays every commit on the config servers. */
     void slowConfigWrites(Duration delay) {
         groups.getFirst().slowWrites(delay);
