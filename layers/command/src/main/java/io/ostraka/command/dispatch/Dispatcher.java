@@ -254,8 +254,18 @@ public final class Dispatcher {
         if (own.apiStrict() && !client.ofCluster()) {
             StableApi.check(command.name(), sent);
         }
+        Supplier<Operation> waiter = () -> new Operation(
+                0,
+                client,
+                command.name(),
+                RawDocument.EMPTY,
+                own.options(),
+                Deadline.in(clock, own.maxTimeMillis()),
+                clock.nanos(),
+                killed,
+                writes);
         Optional<RawDocument> completed =
-                client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options());
+                client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options(), waiter);
         // Stateless commands such as hello must work without reading stored settings.
         boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
         Optional<RawDocument> changed =
@@ -346,7 +356,8 @@ public final class Dispatcher {
     private static final String SETS_DEFAULTS = "setDefaultRWConcern";
 
     /** Adds the default concerns to a request; empty if nothing needs to be added. */
-    private Optional<RawDocument> withDefaults(Command<?> command, RawDocument body, Operation.Options options) {
+    private Optional<RawDocument> withDefaults(
+            Command<?> command, RawDocument body, Operation.Options options, Supplier<Operation> waiter) {
         boolean inside = options.transaction() != Operation.InTransaction.NO;
         boolean writes = ENDS.contains(command.name())
                 || command.needs().kind() != CommandRequirements.Kind.CONTROL
@@ -355,8 +366,9 @@ public final class Dispatcher {
                         && !command.needs().internal()
                         && !command.name().equals(SETS_DEFAULTS);
         boolean reads = READS.contains(command.name()) && !inside;
-        Optional<RawDocument> write =
-                writes ? completeWriteConcern(options.writeConcern().orElse(RawDocument.EMPTY)) : Optional.empty();
+        Optional<RawDocument> write = writes
+                ? completeWriteConcern(options.writeConcern().orElse(RawDocument.EMPTY), waiter)
+                : Optional.empty();
         Optional<RawDocument> read = reads && options.readConcern().isEmpty() ? concerns.read() : Optional.empty();
         if (write.isEmpty() && read.isEmpty() || options.database().equals("local")) {
             return Optional.empty();
@@ -373,10 +385,11 @@ public final class Dispatcher {
     }
 
     /** As in MongoDB, an empty concern takes the whole default, and one such as {@code {j: true}} takes its {@code w}. */
-    private Optional<RawDocument> completeWriteConcern(RawDocument given) {
+    private Optional<RawDocument> completeWriteConcern(RawDocument given, Supplier<Operation> waiter) {
         if (given.find("w") != null) {
             return Optional.empty();
         }
+        concerns.awaitLoaded(waiter);
         return concerns.write()
                 .map(defaults -> given.isEmpty()
                         ? defaults

@@ -4,11 +4,14 @@ import io.ostraka.command.admin.ConcernDefaults;
 import io.ostraka.command.dispatch.DefaultConcerns;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.gather.ClusterServices;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -25,12 +28,16 @@ public final class ClusterConcerns implements DefaultConcerns {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
+    private static final long FIRST_LOAD_TIMEOUT_MILLIS = 30_000;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
     private record Known(
             Optional<RawDocument> read, Optional<RawDocument> write, long atNanos, BsonTimestamp updated) {}
 
     private final ClusterServices services;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile Known known;
+    private volatile boolean readyForWrites;
 
     public ClusterConcerns(ClusterServices services) {
         this.services = services;
@@ -45,6 +52,7 @@ public final class ClusterConcerns implements DefaultConcerns {
         }
         ConcernDefaults set = new ConcernDefaults(set(shown, "defaultReadConcern"), set(shown, "defaultWriteConcern"));
         known = new Known(set.ofReads(), set.ofWrites(), services.clock().nanos(), updated);
+        readyForWrites = true;
     }
 
     private static Optional<BsonDocument> set(BsonDocument shown, String name) {
@@ -93,6 +101,32 @@ public final class ClusterConcerns implements DefaultConcerns {
                 }
             });
         }
+    }
+
+    @Override
+    public void awaitLoaded(Supplier<Operation> waiter) {
+        if (readyForWrites) {
+            return;
+        }
+        Operation operation = waiter.get();
+        Deadline deadline = Deadline.in(services.clock(), FIRST_LOAD_TIMEOUT_MILLIS);
+        while (!tryFirstLoad()) {
+            if (deadline.hasPassed()) {
+                throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
+                        "Cannot read the default write concern from the config servers. Check that a majority of them is running.");
+            }
+            operation.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    /** A router that already knows its shards must keep accepting writes while the config servers are down. */
+    private boolean tryFirstLoad() {
+        boolean canRoute = !services.shards().cached().isEmpty();
+        ask();
+        if (canRoute) {
+            readyForWrites = true;
+        }
+        return readyForWrites;
     }
 
     @Override

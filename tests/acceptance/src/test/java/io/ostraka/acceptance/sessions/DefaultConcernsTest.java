@@ -10,8 +10,10 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.bson.Document;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code setDefaultRWConcern} through a router and on a member of a set, seen in writes that name no concern. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -68,6 +71,24 @@ class DefaultConcernsTest {
             // Each router has started its second reload, so the first has ended.
             Awaiting.await(() -> reloads.getAsLong() >= before + 4);
             assertThatThrownBy(() -> things.insertOne(new Document()))
+                    .isInstanceOfSatisfying(
+                            MongoException.class, e -> assertThat(e.getCode()).isEqualTo(100));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theFirstWriteOfARouterWaitsForTheDefaults(@TempDir Path directory) {
+        try (ClusterByHand own = new ClusterByHand(directory, 1);
+                MongoClient fresh = ClusterByHand.direct(own.startRouter());
+                MongoClient config = ClusterByHand.direct(own.configServer())) {
+            own.shard("shard0", 1);
+            admin(config, "{setDefaultRWConcern: 1, defaultWriteConcern: {w: 2}}");
+            admin(
+                    config,
+                    "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['getDefaultRWConcern'], failInternalCommands: true, errorCode: 50}}");
+            assertThatThrownBy(
+                            () -> fresh.getDatabase("d").getCollection("things").insertOne(new Document()))
                     .isInstanceOfSatisfying(
                             MongoException.class, e -> assertThat(e.getCode()).isEqualTo(100));
         }
