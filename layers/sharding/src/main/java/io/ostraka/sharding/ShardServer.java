@@ -234,7 +234,13 @@ public final class ShardServer implements AutoCloseable {
         transactions.start();
         Thread.ofVirtual()
                 .name("address-news")
-                .start(new AddressNews(config, this::identity, member.set()::connectionString, clock, duty));
+                .start(new AddressNews(
+                        config,
+                        this::identity,
+                        member.set()::connectionString,
+                        member.set()::configuredAddress,
+                        clock,
+                        duty));
     }
 
     /**

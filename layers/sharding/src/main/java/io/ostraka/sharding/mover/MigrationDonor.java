@@ -84,7 +84,7 @@ final class MigrationDonor {
 
     private final MoverParts parts;
     private final MovePlan plan;
-    private final List<String> recipients;
+    private final ReplicaSetClient recipient;
     private final String self;
     private final KeyRange range;
     private final CloneBatchSize batchSize = new CloneBatchSize();
@@ -112,7 +112,7 @@ final class MigrationDonor {
         this.parts = parts;
         this.plan = plan;
         this.range = range;
-        this.recipients = recipients;
+        recipient = new ReplicaSetClient(parts.client(), String.join(",", recipients));
         this.self = self;
         this.steps = new MoveSteps(parts.clock());
     }
@@ -375,7 +375,7 @@ final class MigrationDonor {
     }
 
     private BsonDocument callRecipient(BsonDocument command, Operation operation) {
-        return new ReplicaSetClient(parts.client(), String.join(",", recipients))
+        return recipient
                 .run("admin", RawDocument.of(command), Map.of(), RetryPolicy.INTERNAL, operation)
                 .toBson();
     }

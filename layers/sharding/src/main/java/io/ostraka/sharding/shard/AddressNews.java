@@ -6,8 +6,11 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -23,6 +26,7 @@ public final class AddressNews implements Runnable {
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Supplier<String> connectionString;
+    private final Supplier<String> ownAddress;
     private final Clock clock;
     private final Operation untilOver;
 
@@ -34,11 +38,13 @@ public final class AddressNews implements Runnable {
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Supplier<String> connectionString,
+            Supplier<String> ownAddress,
             Clock clock,
             Operation untilOver) {
         this.config = config;
         this.identity = identity;
         this.connectionString = connectionString;
+        this.ownAddress = ownAddress;
         this.clock = clock;
         this.untilOver = untilOver;
     }
@@ -60,8 +66,18 @@ public final class AddressNews implements Runnable {
         }
     }
 
+    /** The config servers contact the hosts in order, and two silent ones would use up the timeout. */
+    private String withOwnAddressFirst(String replicaSet) {
+        String own = ownAddress.get();
+        int hostsStart = replicaSet.indexOf('/') + 1;
+        return replicaSet.substring(0, hostsStart)
+                + Stream.of(replicaSet.substring(hostsStart).split(","))
+                        .sorted(Comparator.comparing(host -> !host.equals(own)))
+                        .collect(Collectors.joining(","));
+    }
+
     private boolean tell(ShardIdentity mine, String now) {
-        BsonDocument command = new BsonDocument("addShard", new BsonString(now))
+        BsonDocument command = new BsonDocument("addShard", new BsonString(withOwnAddressFirst(now)))
                 .append("name", new BsonString(mine.shard().name()))
                 .append("existingOnly", BsonBoolean.TRUE);
         try {

@@ -11,6 +11,7 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,32 @@ class SilentPrimaryTest {
                                         "{configureFailPoint: 'failCommand', mode: {times: 2}, data: {failCommands: ['distinct'], failInternalCommands: true, blockConnection: true, blockTimeMS: 8000, errorCode: 11602}}"))
                         .doesNotContainKey("errmsg");
                 assertThat(router.run("{distinct: 'c', key: '_id'}")).containsKey("values");
+            }
+        }
+    }
+
+    @Test
+    void configServersLearnOfAReconfigurationWhileTheFirstMemberIsSilent(@TempDir Path directory) throws IOException {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient router = cluster.client()) {
+            cluster.shard("shard0", 3);
+            List<String> hosts = cluster.members("shard0");
+            try (MongoClient second = ClusterByHand.direct(hosts.get(1));
+                    Server first = new Server("mongodb://" + hosts.getFirst(), "admin")) {
+                first.run("{appendOplogNote: 1, data: {}, writeConcern: {w: 3}}");
+                Admin primary = new Admin(second);
+                primary.run("{replSetStepUp: 1}");
+                Awaiting.await(() -> primary.run("{hello: 1}").getBoolean("isWritablePrimary"));
+                assertThat(
+                                first.run(
+                                        "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['hello'], failInternalCommands: true, blockConnection: true, blockTimeMS: 600000}}"))
+                        .doesNotContainKey("errmsg");
+                Document config = primary.run("{replSetGetConfig: 1}").get("config", Document.class);
+                config.getList("members", Document.class).removeLast();
+                primary.run(
+                        new Document("replSetReconfig", config.append("version", config.getInteger("version") + 1)));
+                Awaiting.await(
+                        () -> !new Admin(router).run("{listShards: 1}").toJson().contains(hosts.getLast()));
             }
         }
     }

@@ -179,6 +179,27 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("long")
+    void configServersRecoverWhileTheFirstMemberOfAShardIsSilent() throws IOException {
+        start(2, 3);
+        Document electable =
+                ReplicaSets.config(2, shard.stream().map(Node::address).toArray(String[]::new));
+        electable.getList("members", Document.class).get(1).put("priority", 2);
+        shard.getFirst().admin().run(new Document("replSetReconfig", electable));
+        ReplicaSets.awaitPrimary(shard.get(1).client());
+        int port = shard.getFirst().process().port();
+        shard.getFirst().close();
+        config.getLast().close();
+        try (var _ = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
+            Admin survivor = config.getFirst().admin();
+            Document forced = survivor.run("{replSetGetConfig: 1}").get("config", Document.class);
+            forced.getList("members", Document.class).removeLast();
+            assertThat(survivor.run(new Document("replSetReconfig", forced).append("force", true)))
+                    .containsKey("lostMembers");
+        }
+    }
+
+    @Test
     void aRecoveredConfigServerActsOnlyAfterRejoinCluster() throws IOException {
         start(2, 1);
         Path directory = LocalMembers.crashImage(config.getLast().process(), root.resolve("copy"));

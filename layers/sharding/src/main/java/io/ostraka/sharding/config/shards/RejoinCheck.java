@@ -26,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Finds out whether a recovered shard or config server has missed a placement change. */
 @NullMarked
 public final class RejoinCheck {
-    private static final long TIMEOUT_MILLIS = 5_000;
+    /** The members are tried in order, and a silent one takes this long. */
+    private static final long TIMEOUT_PER_MEMBER_MILLIS = 5_000;
 
     private RejoinCheck() {}
 
@@ -101,7 +102,10 @@ public final class RejoinCheck {
                             Operation.ofProcess(
                                     "shardingState",
                                     "admin",
-                                    operation.deadline().atMost(TIMEOUT_MILLIS)))
+                                    operation
+                                            .deadline()
+                                            .atMost(TIMEOUT_PER_MEMBER_MILLIS
+                                                    * shard.hosts().size())))
                     .toBson();
         } catch (CommandException e) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
