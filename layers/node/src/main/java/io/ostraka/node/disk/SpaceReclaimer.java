@@ -19,6 +19,7 @@ import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.undo.UndoRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
 final class SpaceReclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
     private static final long MIN_BYTES = 1 << 20;
+
+    /** Ranges under {@link #MIN_BYTES} are compacted together once they hold this much deleted data. */
+    private static final long MIN_GROUP_BYTES = 4 << 20;
 
     /** The most that a record's key, filter and index entries add to its document. */
     private static final long RECORD_OVERHEAD_BYTES = 32;
@@ -69,6 +73,9 @@ final class SpaceReclaimer {
     }
 
     private static final Range OPLOG_IMAGES = new Range(Family.OPLOG, 0, -1, false);
+
+    /** A range with too little deleted data for a job of its own. */
+    private record Fragment(Range range, long deletedBytes, Runnable onQueued) {}
 
     private static final class Job {
         final Range range;
@@ -103,6 +110,9 @@ final class SpaceReclaimer {
     /** Dropped ranges that need no more work. Records that oplog entries refer to remain until those are truncated. */
     private final Set<Range> finished = new HashSet<>();
 
+    /** Dropped ranges that were queued with their neighbors. The estimated size of an empty range can be a block. */
+    private final Set<Range> grouped = new HashSet<>();
+
     /** The size on disk at which each collection was last found to hold obsolete data, by ident. */
     private final Map<Integer, Long> oversized = new HashMap<>();
 
@@ -131,6 +141,7 @@ final class SpaceReclaimer {
                             .flatMap(entry -> entry.indexes().stream())
                             .mapToInt(IndexEntry::ident),
                     catalog));
+            addFragments(view, dropped, gain);
             dropped.add(new Range(Family.OPLOG, 0, view.oplogFrom(), true));
             dropped.add(new Range(Family.UNDO, 0, view.historyStart(), true));
             finished.retainAll(dropped);
@@ -158,6 +169,53 @@ final class SpaceReclaimer {
                                                     >= gain * view.totals(entry).bytes()
                                             && addCollection(entry))
                                     .orElse(true));
+        }
+    }
+
+    /** Finds deleted data that is spread over many small collections and indexes. */
+    private void addFragments(View view, Set<Range> dropped, double gain) {
+        grouped.retainAll(dropped);
+        List<Fragment> fragments = new ArrayList<>();
+        for (Range range : dropped) {
+            if (!grouped.contains(range)) {
+                fragments.add(new Fragment(range, size(range), () -> grouped.add(range)));
+            }
+        }
+        deletedBytes.forEach((ident, bytes) -> view.catalog().byIdent(ident).ifPresent(entry -> {
+            long remaining = view.totals(entry).bytes();
+            if (bytes < MIN_BYTES && bytes >= gain * remaining) {
+                double share = (double) bytes / (bytes + remaining);
+                for (Range range : ranges(entry)) {
+                    fragments.add(new Fragment(range, (long) (share * size(range)), () -> deletedBytes.remove(ident)));
+                }
+            }
+        }));
+        fragments.removeIf(
+                each -> each.deletedBytes() == 0 || (each.range().deleted() && each.deletedBytes() >= MIN_BYTES));
+        fragments.sort(Comparator.comparing(
+                Fragment::range, Comparator.comparing(Range::family).thenComparingLong(Range::from)));
+        addGroups(fragments, gain);
+    }
+
+    /** Queues each run of the sorted fragments that is worth rewriting the live data between them. */
+    private void addGroups(List<Fragment> fragments, double gain) {
+        for (int start = 0, end; start < fragments.size(); start = end) {
+            Range group = fragments.get(start).range();
+            long deleted = fragments.get(start).deletedBytes();
+            for (end = start + 1; end < fragments.size(); end++) {
+                Fragment next = fragments.get(end);
+                Range wider =
+                        new Range(group.family(), group.from(), next.range().to(), false);
+                if (next.range().family() != group.family() || deleted + next.deletedBytes() < gain * size(wider)) {
+                    break;
+                }
+                group = wider;
+                deleted += next.deletedBytes();
+            }
+            if (deleted >= MIN_GROUP_BYTES && !jobs.containsKey(new JobKey(group.family(), group.from(), false))) {
+                add(group);
+                fragments.subList(start, end).forEach(each -> each.onQueued().run());
+            }
         }
     }
 
@@ -191,6 +249,12 @@ final class SpaceReclaimer {
             return range.deleted() ? 0 : Long.MAX_VALUE;
         }
         try (View view = views.open()) {
+            if (!range.deleted() && range.to() - range.from() > 1) {
+                return view.catalog().all().stream()
+                        .filter(entry -> entry.ident() >= range.from() && entry.ident() < range.to())
+                        .mapToLong(entry -> liveBytes(view, entry))
+                        .sum();
+            }
             return view.catalog()
                     .byIdent((int) range.from())
                     .map(entry -> liveBytes(view, entry))
@@ -205,9 +269,14 @@ final class SpaceReclaimer {
         if (jobs.containsKey(new JobKey(Family.RECORDS, collection.ident(), false))) {
             return false;
         }
-        add(live(Family.RECORDS, collection.ident()));
-        collection.indexes().forEach(index -> add(live(Family.INDEX, index.ident())));
+        ranges(collection).forEach(this::add);
         return true;
+    }
+
+    private static List<Range> ranges(CollectionEntry collection) {
+        List<Range> ranges = new ArrayList<>(List.of(live(Family.RECORDS, collection.ident())));
+        collection.indexes().forEach(index -> ranges.add(live(Family.INDEX, index.ident())));
+        return ranges;
     }
 
     private static Range live(Family family, int ident) {

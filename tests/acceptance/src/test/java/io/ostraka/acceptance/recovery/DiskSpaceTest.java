@@ -9,6 +9,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
@@ -103,6 +104,31 @@ class DiskSpaceTest {
         // The oplog keeps its copy of the documents.
         nodes.forEach(node -> Awaiting.await(() -> tableBytes(node).orElse(Long.MAX_VALUE) < 14_000_000));
         assertThat(data.countDocuments()).isEqualTo(drop ? 0 : 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void deletedDataOfManySmallCollectionsLeavesAFullDisk(boolean drop) {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        MongoDatabase database = node.client().getDatabase("d");
+        for (int i = 0; i < 20; i++) {
+            database.getCollection("kept" + i).insertOne(new Document());
+            database.getCollection("log" + i).insertMany(documents(10 * i, 10 * i + 10, 60_000));
+        }
+        node.admin().run("{fsync: 1}");
+        node.admin().run(FULL);
+        Awaiting.await(() -> tableBytes(node).orElse(0) > 24_000_000);
+        for (int i = 0; i < 20; i++) {
+            if (drop) {
+                database.getCollection("log" + i).drop();
+            } else {
+                database.getCollection("log" + i).deleteMany(new Document());
+            }
+        }
+        // The oplog keeps its copy of the documents, and up to 4 MB can remain.
+        Awaiting.await(() -> tableBytes(node).orElse(Long.MAX_VALUE) < 17_000_000);
+        assertThat(database.getCollection("kept10").countDocuments()).isOne();
     }
 
     @Test
