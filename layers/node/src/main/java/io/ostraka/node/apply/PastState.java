@@ -4,15 +4,14 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.undo.UndoReader;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -64,17 +63,19 @@ public record PastState(ReadView store, AppliedState state) {
         if (changed.isEmpty()) {
             return now;
         }
-        Map<Integer, CollectionEntry> entries = new HashMap<>();
-        now.all().forEach(entry -> entries.put(entry.ident(), entry));
+        Catalog past = now;
+        // Removes all changed entries first, because a name may have moved between them.
+        for (byte[] key : changed) {
+            past = past.with(new CatalogChange.Drop(Keys.getInt(key, 1)));
+        }
         for (byte[] key : changed) {
             byte[] stored = undo.get(Family.META, key);
-            entries.compute(
-                    Keys.getInt(key, 1),
-                    (_, _) -> stored == null
-                            ? null
-                            : CollectionEntry.of(RawDocument.of(stored).toBson()));
+            if (stored != null) {
+                past = past.with(new CatalogChange.Create(
+                        CollectionEntry.of(RawDocument.of(stored).toBson())));
+            }
         }
-        return Catalog.of(entries.values(), now.highestIdent());
+        return past;
     }
 
     /** Every proposal that writes a record also writes its collection's counters. */

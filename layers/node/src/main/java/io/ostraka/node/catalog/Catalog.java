@@ -2,84 +2,90 @@ package io.ostraka.node.catalog;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.check.Check;
 import io.ostraka.core.placement.Namespace;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /** All collections of a member at one moment. Immutable. */
 public final class Catalog {
     /** Where a replica set keeps its configuration; clients read it in {@code local}, and nowhere else. */
     public static final Namespace SET_CONFIG = new Namespace("admin", "system.replset");
 
-    public static final Catalog EMPTY = new Catalog(new HashMap<>(), 0);
+    public static final Catalog EMPTY = new Catalog(new EntryTree<>(), new EntryTree<>(), 0);
 
-    private final Map<Integer, CollectionEntry> byIdent;
-    private final TreeMap<String, CollectionEntry> byName = new TreeMap<>();
+    private final EntryTree<Integer> byIdent;
+    private final EntryTree<String> byName;
     private final int highestIdent;
     private final Map<Integer, CollectionEntry> byIndex = new ConcurrentHashMap<>();
 
-    private Catalog(Map<Integer, CollectionEntry> byIdent, int highestIdent) {
+    private Catalog(EntryTree<Integer> byIdent, EntryTree<String> byName, int highestIdent) {
         this.byIdent = byIdent;
+        this.byName = byName;
         this.highestIdent = highestIdent;
-        for (CollectionEntry entry : byIdent.values()) {
-            CollectionEntry other = byName.put(entry.namespace().toString(), entry);
-            Check.that(other == null, "a name means one collection");
-        }
     }
 
     /** @param highestIdent the greatest ident ever given, to dropped collections too */
     public static Catalog of(Collection<CollectionEntry> entries, int highestIdent) {
-        Map<Integer, CollectionEntry> byIdent = new HashMap<>();
-        entries.forEach(entry -> byIdent.put(entry.ident(), entry));
-        return new Catalog(byIdent, highestIdent);
+        Catalog catalog = new Catalog(EMPTY.byIdent, EMPTY.byName, highestIdent);
+        for (CollectionEntry entry : entries) {
+            catalog = catalog.put(entry, highestIdent);
+        }
+        return catalog;
     }
 
     /** The Catalog after a change. */
     public Catalog with(CatalogChange change) {
-        Map<Integer, CollectionEntry> next = new HashMap<>(byIdent);
-        int highest = highestIdent;
-        switch (change) {
-            case CatalogChange.Create(var entry) -> {
-                next.put(entry.ident(), entry);
-                highest = Math.max(highest, entry.highestIdent());
-            }
-            case CatalogChange.Drop(var ident) -> next.remove(ident);
-            case CatalogChange.Rename(var ident, var to) -> next.computeIfPresent(ident, (_, entry) -> entry.with(to));
-            case CatalogChange.SetUuid(var ident, var uuid) ->
-                next.computeIfPresent(ident, (_, entry) -> entry.withUuid(uuid));
-            case CatalogChange.SetOptions(var ident, var options) ->
-                next.computeIfPresent(ident, (_, entry) -> entry.withOptions(options));
-            case CatalogChange.SetPreImages(var ident, var on) ->
-                next.computeIfPresent(ident, (_, entry) -> entry.withPreImages(on));
+        return switch (change) {
+            case CatalogChange.Create(var entry) -> put(entry, Math.max(highestIdent, entry.highestIdent()));
+            case CatalogChange.Drop(var ident) -> without(ident);
+            case CatalogChange.Rename(var ident, var to) -> update(ident, entry -> entry.with(to));
+            case CatalogChange.SetUuid(var ident, var uuid) -> update(ident, entry -> entry.withUuid(uuid));
+            case CatalogChange.SetOptions(var ident, var options) -> update(ident, entry -> entry.withOptions(options));
+            case CatalogChange.SetPreImages(var ident, var on) -> update(ident, entry -> entry.withPreImages(on));
             case CatalogChange.SetOwnership(var ident, var ownership) ->
-                next.computeIfPresent(ident, (_, entry) -> entry.withOwnership(ownership));
-            case CatalogChange.PutIndex(var ident, var index) -> {
-                next.computeIfPresent(ident, (_, entry) -> entry.withIndex(index));
-                highest = Math.max(highest, index.ident());
-            }
-            case CatalogChange.DropIndex(var ident, var index) ->
-                next.computeIfPresent(ident, (_, entry) -> entry.withoutIndex(index));
+                update(ident, entry -> entry.withOwnership(ownership));
+            case CatalogChange.PutIndex(var ident, var index) ->
+                new Catalog(byIdent, byName, Math.max(highestIdent, index.ident()))
+                        .update(ident, entry -> entry.withIndex(index));
+            case CatalogChange.DropIndex(var ident, var index) -> update(ident, entry -> entry.withoutIndex(index));
             case CatalogChange.AddMultikey(var ident, var index, var fields, var scanned) ->
-                next.computeIfPresent(
+                update(
                         ident,
-                        (_, entry) -> entry.indexes().stream()
+                        entry -> entry.indexes().stream()
                                 .filter(each -> each.ident() == index)
                                 .findFirst()
                                 .map(each -> entry.withIndex(
                                         each.withMultikey(fields).scannedTo(scanned)))
                                 .orElse(entry));
-        }
-        return new Catalog(next, highest);
+        };
+    }
+
+    private Catalog update(int ident, UnaryOperator<CollectionEntry> change) {
+        return byIdent(ident)
+                .map(entry -> put(change.apply(entry), highestIdent))
+                .orElse(this);
+    }
+
+    private Catalog put(CollectionEntry entry, int highest) {
+        Catalog others = without(entry.ident());
+        return new Catalog(
+                others.byIdent.with(entry.ident(), entry),
+                others.byName.with(entry.namespace().toString(), entry),
+                highest);
+    }
+
+    private Catalog without(int ident) {
+        return byIdent(ident)
+                .map(entry -> new Catalog(
+                        byIdent.without(ident), byName.without(entry.namespace().toString()), highestIdent))
+                .orElse(this);
     }
 
     public int highestIdent() {
@@ -127,7 +133,7 @@ public final class Catalog {
 
     /** The collections of a database, sorted by name. */
     public List<CollectionEntry> ofDatabase(String database) {
-        return new ArrayList<>(byName.subMap(database + ".", database + "/").values());
+        return byName.between(database + ".", database + "/");
     }
 
     /** The databases that have a collection, sorted. */
