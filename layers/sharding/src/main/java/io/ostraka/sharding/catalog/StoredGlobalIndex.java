@@ -30,6 +30,9 @@ public record StoredGlobalIndex(BsonDocument document) {
     /** Whether routers know of an index that is still being prepared. */
     public static final String ANNOUNCED = "announced";
 
+    /** Set from the end of the build until every owning shard knows that the index is ready. */
+    public static final String PUBLISHING = "publishing";
+
     /** The scan position of each shard, during the build. */
     public static final String PROGRESS = "progress";
     /** The layout that all entries refer to. */
@@ -170,7 +173,7 @@ public record StoredGlobalIndex(BsonDocument document) {
     }
 
     public boolean isSettled() {
-        return state() == State.READY && !has(DROP);
+        return state() == State.READY && !has(DROP) && !has(PUBLISHING);
     }
 
     public StoredGlobalIndex with(String field, BsonValue value) {
@@ -181,6 +184,7 @@ public record StoredGlobalIndex(BsonDocument document) {
         StoredGlobalIndex moved = with("state", new BsonString(next.name()));
         moved.document.remove(PROGRESS);
         moved.document.remove(ANNOUNCED);
+        moved.document.remove(PUBLISHING);
         return moved;
     }
 

@@ -13,6 +13,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.command.transaction.GlobalIndexRequests.BarrierRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -167,6 +168,39 @@ class GlobalIndexBuildTest {
                 assertThat(written.join()).isEqualTo(expected);
                 assertThat(collection.countDocuments(Filters.eq("v", 1))).isEqualTo(updates ? expected : 0);
                 assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
+            }
+        }
+    }
+
+    @Test
+    void routersUseTheIndexWhicheverRefreshOfItsBuildFails(@TempDir Path directory) {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1)) {
+            cluster.shard("a", 1);
+            try (MongoClient client = cluster.client();
+                    MongoClient shard =
+                            ClusterByHand.direct(cluster.members("a").getFirst())) {
+                MongoDatabase database = client.getDatabase("d");
+                for (int skip = 0; skip < 6; skip++) {
+                    String name = "c" + skip;
+                    new Admin(client).run("{shardCollection: 'd." + name + "', key: {_id: 1}}");
+                    database.getCollection(name).insertOne(new Document());
+                    new Admin(shard)
+                            .run("{configureFailPoint: 'failCommand', mode: {skip: " + skip
+                                    + "}, data: {failCommands: ['" + RefreshPlacementRequest.NAME
+                                    + "'], failInternalCommands: true, errorCode: 24}}");
+                    String build = "{createIndexes: '" + name + "', indexes: [{key: {v: 1}, name: 'v', global: true}]";
+                    CompletableFuture<Integer> first = CompletableFuture.supplyAsync(
+                            () -> InspectedDeployment.code(client, "d", build + ", maxTimeMS: 2000}"),
+                            Thread::startVirtualThread);
+                    // The router caches the routing of the unfinished build.
+                    while (!first.isDone()) {
+                        assertThat(database.getCollection(name).countDocuments())
+                                .isOne();
+                    }
+                    new Admin(shard).run("{configureFailPoint: 'failCommand', mode: 'off'}");
+                    Awaiting.await(() ->
+                            database.runCommand(new Document("validate", name)).containsKey("globalIndexes"));
+                }
             }
         }
     }

@@ -104,7 +104,14 @@ final class GlobalIndexJob {
                     build();
                 }
             }
-            case READY -> enter(State.DROPPING);
+            case READY -> {
+                if (index.has(StoredGlobalIndex.DROP)) {
+                    enter(State.DROPPING);
+                } else {
+                    callOwners(new RefreshPlacementRequest(namespace, false).toBson());
+                    enter(State.READY); // Clears the publishing flag.
+                }
+            }
             case DROPPING -> {
                 publish();
                 enter(State.REMOVING);
@@ -142,8 +149,9 @@ final class GlobalIndexJob {
             catalog.update(
                     namespace,
                     index,
-                    current -> current.in(State.READY).with(StoredGlobalIndex.LAYOUT, layoutOf(collection)));
-            callOwners(new RefreshPlacementRequest(namespace, false).toBson());
+                    current -> current.in(State.READY)
+                            .with(StoredGlobalIndex.LAYOUT, layoutOf(collection))
+                            .with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE));
         }
     }
 
