@@ -25,7 +25,7 @@ public record BucketNamespace(Namespace series, TimeSeries layout) {
             ClusterServices services, Namespace namespace, Operation operation) {
         return TimeSeries.behind(namespace).flatMap(series -> {
             // listCollections does not check placement versions, so a stale route would go unnoticed.
-            Routing routing = services.cache().newerThan(services.cache().get(series, operation), operation);
+            Routing routing = services.cache().latest(series, operation);
             RawDocument list = new RawBuilder()
                     .put("listCollections", 1)
                     .openDocument("filter")

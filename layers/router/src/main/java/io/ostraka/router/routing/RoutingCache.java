@@ -48,7 +48,7 @@ public final class RoutingCache {
 
     private final Shards shards;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
-    private final SharedCall<Entry, Routing> refreshes = new SharedCall<>();
+    private final SharedCall<Entry, Refresh> refreshes = new SharedCall<>();
     private final RefreshCounters counters;
     private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
     private final PastPlacements<Routing> past = new PastPlacements<>(
@@ -67,6 +67,9 @@ public final class RoutingCache {
         /** The config servers' time when the routing was read. */
         private volatile long loadedAt;
     }
+
+    /** The result of a refresh. It is not {@code fetched} if its caller was content with the cached routing. */
+    private record Refresh(Routing routing, boolean fetched) {}
 
     /** What is known, or what the config servers say if nothing is. */
     public Routing get(Namespace namespace, Operation operation) {
@@ -125,7 +128,9 @@ public final class RoutingCache {
 
     private Routing refresh(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         while (true) {
-            Routing routing = refreshes.run(entry, operation, loading -> load(entry, namespace, old, loading));
+            Routing routing = refreshes
+                    .run(entry, operation, loading -> load(entry, namespace, old, loading))
+                    .routing();
             // A caller with an even older routing may have been content with the cached one.
             if (old.isEmpty() || !sameObject(old.get(), routing)) {
                 return routing;
@@ -133,12 +138,13 @@ public final class RoutingCache {
         }
     }
 
-    private Routing load(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
+    private Refresh load(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         Routing now = entry.routing;
         boolean isNewer = now != null && (old.isEmpty() || !sameObject(old.get(), now));
-        if (isNewer) {
-            return now;
-        }
+        return isNewer ? new Refresh(now, false) : fetch(entry, namespace, old, operation);
+    }
+
+    private Refresh fetch(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         Optional<RoutingTable> table = old.flatMap(Routing::table);
         BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
         BsonDocument reply = counters.measure(table.isPresent(), () -> shards.requestPlacement(request, operation));
@@ -147,7 +153,7 @@ public final class RoutingCache {
         Routing fresh = parse(namespace, table, reply);
         // What is nowhere is not remembered: the next who asks may have made it.
         entry.routing = fresh.isNowhere() ? null : fresh;
-        return fresh;
+        return new Refresh(fresh, true);
     }
 
     @SuppressWarnings("ReferenceEquality") // another answer with the same content is another answer
@@ -234,9 +240,16 @@ public final class RoutingCache {
         return counters.toBson(databases, entries.size());
     }
 
-    /** Refreshes a collection's routing without counting a stale routing error. */
+    /** Returns a routing that was read from the config servers after this call began. */
     public Routing latest(Namespace namespace, Operation operation) {
-        return refresh(entry(namespace), namespace, Optional.of(get(namespace, operation)), operation);
+        Entry entry = entry(namespace);
+        while (true) {
+            Refresh refresh = refreshes.run(
+                    entry, operation, loading -> fetch(entry, namespace, Optional.ofNullable(entry.routing), loading));
+            if (refresh.fetched()) {
+                return refresh.routing();
+            }
+        }
     }
 
     /**

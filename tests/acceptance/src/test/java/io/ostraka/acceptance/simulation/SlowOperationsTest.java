@@ -264,6 +264,37 @@ class SlowOperationsTest {
 
     @Test
     @Tag("long")
+    void bucketReadIgnoresARefreshFromBeforeAMove() throws Exception {
+        simulate(() -> {
+            run("d", "{create: 'plain', timeseries: {timeField: 't'}}");
+            run("d", "{insert: 'plain', documents: [{t: new Date(0)}]}");
+            repeatDuringItsRefresh(
+                    () -> assertThat(count("system.buckets.plain", "{}")).isEqualTo(1), MOVE_COLLECTION);
+        });
+    }
+
+    /** Runs a request after a DDL operation on another router, while an earlier refresh still awaits its reply. */
+    private void repeatDuringItsRefresh(Runnable request, String ddl) {
+        request.run();
+        Client other = world.client();
+        World.together(List.of(
+                () -> {
+                    network.slowReplies(world.configAddress(), Duration.ofSeconds(4));
+                    try {
+                        run("d", "{count: 'system.buckets.plain'}");
+                    } catch (CommandException overlapsTheDdl) { // Only its refresh matters.
+                    }
+                },
+                () -> {
+                    scheduler.pause(Duration.ofMillis(20).toNanos());
+                    network.slowReplies(world.configAddress(), Duration.ZERO);
+                    var _ = other.once("admin", BsonDocument.parse(ddl), patience.toMillis());
+                    request.run();
+                }));
+    }
+
+    @Test
+    @Tag("long")
     void manyRoutersRegisterWithDistantConfigServers() throws Exception {
         simulate(() -> {
             world.slowConfigWrites(Duration.ofMillis(150));
