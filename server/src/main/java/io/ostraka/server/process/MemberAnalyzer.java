@@ -48,7 +48,12 @@ final class MemberAnalyzer {
                             .find(batch.namespace())
                             .filter(collection -> collection.uuidValue().equals(batch.uuid()))
                             .isEmpty();
-                    return new ReplicaSetClient(client, member.set().connectionString())
+                    // Silent members that are listed before the primary would use up the timeout.
+                    String seeds = member.set()
+                            .primary()
+                            .map(host -> member.set().name() + "/" + host)
+                            .orElseGet(member.set()::connectionString);
+                    return new ReplicaSetClient(client, seeds)
                             .run("admin", batch.toCommand(dropped), Map.of(), false, operation);
                 },
                 member.settings().clock(),

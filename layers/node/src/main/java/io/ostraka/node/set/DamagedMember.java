@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -124,15 +125,23 @@ public final class DamagedMember {
     }
 
     private boolean hasLeader(List<String> hosts, String setName, UUID self, MemberCalls calls, Clock clock) {
-        Operation operation = Operation.ofProcess("startup", "admin", Deadline.in(clock, ELECTION_WAIT_MILLIS));
+        Operation operation = Operation.ofProcess("startup", "admin", Deadline.never(clock));
+        Deadline election = Deadline.in(clock, ELECTION_WAIT_MILLIS);
         while (true) {
+            boolean lastRound = election.hasPassed();
             int reached = 0;
             boolean interimLeader = false;
-            for (String host : hosts.subList(2, hosts.size())) {
-                Optional<MemberProbe> other =
-                        MemberProbe.of(calls, setName, host, operation).filter(found -> found.hasMember(self));
+            // In parallel, because each silent member takes until its timeout.
+            List<CompletableFuture<Optional<MemberProbe>>> probes = hosts.stream()
+                    .skip(2)
+                    .map(host -> CompletableFuture.supplyAsync(
+                            () -> MemberProbe.of(calls, setName, host, operation), Thread::startVirtualThread))
+                    .toList();
+            for (var probe : probes) {
+                Optional<MemberProbe> other = operation.await(probe).filter(found -> found.hasMember(self));
                 if (other.isPresent() && other.get().state() == MemberState.PRIMARY) {
-                    calls.noop(host, operation); // Proves that it has a majority without this member.
+                    // Proves that it has a majority without this member.
+                    calls.noop(other.get().host(), ReplicaSet.bounded(operation, ELECTION_WAIT_MILLIS));
                     return true;
                 }
                 reached += other.isPresent() ? 1 : 0;
@@ -141,8 +150,8 @@ public final class DamagedMember {
             if (reached < 2) {
                 return false;
             }
-            if (interimLeader) {
-                return true;
+            if (interimLeader || lastRound) {
+                return interimLeader;
             }
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }

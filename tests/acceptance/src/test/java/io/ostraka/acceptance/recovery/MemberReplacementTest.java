@@ -20,11 +20,13 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -100,6 +102,35 @@ class MemberReplacementTest {
         awaitCopy(primary, members.restart(damaged));
         Awaiting.await(() -> !Files.exists(damaged.directory().resolve("ostraka.damaged")));
         assertThat(data(primary.client()).countDocuments()).isEqualTo(110);
+    }
+
+    @Test
+    @Tag("long")
+    void aDamagedMemberIsResyncedWhileTheFirstMembersAreSilent() throws IOException {
+        List<Node> nodes = start(6);
+        Node primary = nodes.getFirst();
+        Node damaged = nodes.get(1);
+        Document config =
+                ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
+        List<Document> reordered = config.getList("members", Document.class).reversed();
+        primary.admin().run(new Document("replSetReconfig", config.append("members", reordered)));
+        Path hosts = damaged.directory().resolve("ostraka.hosts");
+        Awaiting.await(() -> {
+            try {
+                return CheckedFile.read(hosts).orElse("").endsWith(primary.address());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        damaged.close();
+        for (Node silent : nodes.subList(3, 6)) {
+            silent.admin()
+                    .run("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['"
+                            + MemberStatusRequest.NAME
+                            + "'], failInternalCommands: true, blockConnection: true, blockTimeMS: 6000}}");
+        }
+        Files.writeString(damaged.directory().resolve("db/CURRENT"), "damaged");
+        awaitCopy(primary, members.restart(damaged));
     }
 
     @Test
