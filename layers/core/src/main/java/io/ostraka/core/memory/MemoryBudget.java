@@ -47,6 +47,8 @@ public final class MemoryBudget {
         INDEX_ENTRIES("globalIndexEntries", 25),
         /** Prepared transactions that are read back to commit or abort. Any other use can be waiting for one. */
         PREPARED("preparedTransactions", 25),
+        /** The collections that snapshot reads see in an earlier state. */
+        PAST_CATALOGS("pastCatalogs", 25),
         /** Sorts, groups and other query operators. */
         OPERATORS("operators", 60),
         /** Cursors and transactions, which hold memory between requests. */

@@ -1,7 +1,9 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
@@ -29,14 +31,24 @@ public record PastState(ReadView store, AppliedState state) {
             "decidedTransactions",
             "transaction_coordinators");
 
+    private static final long TREE_BYTES = 64;
+    private static final long DECODED_FACTOR = 4;
+
+    /** A cursor's minimum charge covers this much. */
+    private static final long UNCOUNTED_BYTES = 4 << 10;
+
     public static boolean isVersioned(Namespace namespace) {
         return !namespace.database().equals("config") || !UNVERSIONED.contains(namespace.collection());
     }
 
-    /** Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot. */
-    public static Optional<PastState> of(ReadView snapshot, AppliedState now, long time) {
+    /**
+     * Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot.
+     * The caller closes {@code memory} with it.
+     */
+    public static Optional<PastState> of(
+            ReadView snapshot, AppliedState now, long time, MemoryBudget.Reservation memory) {
         return History.since(snapshot, time).map(undo -> {
-            Catalog catalog = catalog(undo, now.catalog());
+            Catalog catalog = catalog(undo, now.catalog(), memory);
             List<PreparedTransaction> prepared = now.prepared().stream()
                     .filter(each -> Long.compareUnsigned(each.time(), time) <= 0)
                     .toList();
@@ -58,7 +70,7 @@ public record PastState(ReadView store, AppliedState state) {
         return History.start(snapshot, now);
     }
 
-    private static Catalog catalog(UndoReader undo, Catalog now) {
+    private static Catalog catalog(UndoReader undo, Catalog now, MemoryBudget.Reservation memory) {
         List<byte[]> changed = undo.changedKeys(Family.META, MetaRows.collectionKey(0), MetaRows.collectionKey(-1));
         if (changed.isEmpty()) {
             return now;
@@ -68,8 +80,15 @@ public record PastState(ReadView store, AppliedState state) {
         for (byte[] key : changed) {
             past = past.with(new CatalogChange.Drop(Keys.getInt(key, 1)));
         }
+        long bytes = 0;
         for (byte[] key : changed) {
             byte[] stored = undo.get(Family.META, key);
+            bytes += TREE_BYTES + (stored == null ? 0 : DECODED_FACTOR * stored.length);
+            if (bytes > UNCOUNTED_BYTES && !memory.tryGrowWithinShare(bytes)) {
+                throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                        "Not enough memory for a snapshot from before the changes of %d collections. Close other snapshot cursors, or read at a later time.",
+                        changed.size());
+            }
             if (stored != null) {
                 past = past.with(new CatalogChange.Create(
                         CollectionEntry.of(RawDocument.of(stored).toBson())));

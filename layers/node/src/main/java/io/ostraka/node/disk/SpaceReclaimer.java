@@ -129,6 +129,7 @@ final class SpaceReclaimer {
 
     /** Finds the ranges that are worth compacting. */
     void plan(boolean diskLow) {
+        views.pruneCounters();
         double gain = diskLow ? MIN_GAIN_ON_LOW_DISK : MIN_GAIN;
         machine.statistics().takeDeletedBytes().forEach((ident, bytes) -> deletedBytes.merge(ident, bytes, Long::sum));
         try (View view = views.open()) {

@@ -3,6 +3,7 @@ package io.ostraka.node.view;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** How often plans have read each collection without an index since the member was opened. Safe for many threads. */
 public final class CollectionScans {
@@ -29,5 +30,9 @@ public final class CollectionScans {
     public long total(int ident) {
         Row row = byIdent.get(ident);
         return row == null ? 0 : row.others().sum() + row.tailable().sum();
+    }
+
+    void removeIf(Predicate<Integer> ident) {
+        byIdent.keySet().removeIf(ident);
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.node.view;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** How often plans have used each index since the member was opened. As many as there are indexes. Safe for many threads. */
 public final class IndexUses {
@@ -18,5 +19,9 @@ public final class IndexUses {
     public long of(int ident) {
         LongAdder uses = byIdent.get(ident);
         return uses == null ? 0 : uses.sum();
+    }
+
+    void removeIf(Predicate<Integer> ident) {
+        byIdent.keySet().removeIf(ident);
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
@@ -14,10 +15,13 @@ import io.ostraka.storage.Engine;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordWatch;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Opens Views on a member's store. Safe for many threads. */
 public final class Views {
@@ -41,6 +45,19 @@ public final class Views {
                 new FoundRecords(),
                 new OrphanCheck(),
                 new BlockCache(Runtime.getRuntime().maxMemory() / BLOCK_CACHE_HEAP_SHARE));
+    }
+
+    /** Removes the usage counters of dropped collections and indexes. */
+    public void pruneCounters() {
+        Catalog catalog = catalog();
+        Set<Integer> live = new HashSet<>();
+        catalog.all().forEach(entry -> {
+            live.add(entry.ident());
+            entry.indexes().forEach(index -> live.add(index.ident()));
+        });
+        Predicate<Integer> dropped = ident -> ident > 0 && ident <= catalog.highestIdent() && !live.contains(ident);
+        learned.uses().removeIf(dropped);
+        learned.scans().removeIf(dropped);
     }
 
     /** From now on shown beside the collections. */
@@ -143,11 +160,13 @@ public final class Views {
     public Optional<View> at(long time) {
         View now = open();
         Optional<View> past = Optional.empty();
+        MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.PAST_CATALOGS);
         try {
-            past = now.at(time);
+            past = now.at(time, memory);
             return past;
         } finally {
             if (past.isEmpty()) {
+                memory.close();
                 now.close();
             }
         }
