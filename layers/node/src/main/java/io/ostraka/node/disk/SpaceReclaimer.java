@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -113,6 +114,9 @@ final class SpaceReclaimer {
     /** Dropped ranges that were queued with their neighbors. The estimated size of an empty range can be a block. */
     private final Set<Range> grouped = new HashSet<>();
 
+    /** The deleted fraction of each queued range until it is compacted. A job skips a range that is small on disk. */
+    private final Map<Range, Double> deletedShares = new HashMap<>();
+
     /** The size on disk at which each collection was last found to hold obsolete data, by ident. */
     private final Map<Integer, Long> oversized = new HashMap<>();
 
@@ -165,12 +169,20 @@ final class SpaceReclaimer {
                     .entrySet()
                     .removeIf(count -> count.getValue() <= 0
                             || catalog.byIdent(count.getKey())
-                                    .map(entry -> count.getValue() >= MIN_BYTES
-                                            && count.getValue()
-                                                    >= gain * view.totals(entry).bytes()
-                                            && addCollection(entry))
+                                    .map(entry -> addDeletions(view, entry, count.getValue(), gain))
                                     .orElse(true));
         }
+    }
+
+    /** Returns whether the deletions were large enough for jobs of their own, and have been queued. */
+    private boolean addDeletions(View view, CollectionEntry entry, long bytes, double gain) {
+        long remaining = view.totals(entry).bytes();
+        if (bytes < MIN_BYTES || bytes < gain * remaining || !addCollection(entry)) {
+            return false;
+        }
+        double share = (double) bytes / (bytes + remaining);
+        ranges(entry).forEach(range -> deletedShares.merge(range, share, (old, next) -> old + (1 - old) * next));
+        return true;
     }
 
     /** Finds deleted data that is spread over many small collections and indexes. */
@@ -191,6 +203,17 @@ final class SpaceReclaimer {
                 }
             }
         }));
+        deletedShares
+                .keySet()
+                .retainAll(view.catalog().all().stream()
+                        .flatMap(entry -> ranges(entry).stream())
+                        .collect(Collectors.toSet()));
+        deletedShares.forEach((range, share) -> {
+            long size = size(range);
+            if (size < MIN_BYTES) {
+                fragments.add(new Fragment(range, (long) (share * size), () -> deletedShares.remove(range)));
+            }
+        });
         fragments.removeIf(
                 each -> each.deletedBytes() == 0 || (each.range().deleted() && each.deletedBytes() >= MIN_BYTES));
         fragments.sort(Comparator.comparing(
@@ -363,6 +386,7 @@ final class SpaceReclaimer {
             }
             job.position = engine.files()
                     .compactStep(range.family(), job.position, end, Math.max(live, job.liveBytes), () -> {});
+            deletedShares.remove(range);
             return true;
         } catch (CommandException e) {
             if (e.code() != ErrorCode.OUT_OF_DISK_SPACE) {

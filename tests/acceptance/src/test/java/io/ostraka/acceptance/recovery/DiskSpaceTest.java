@@ -107,14 +107,16 @@ class DiskSpaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    @CsvSource({"true, 0", "false, 0", "false, 60000"})
     @Tag("long")
-    void deletedDataOfManySmallCollectionsLeavesAFullDisk(boolean drop) {
+    void deletedDataOfManySmallCollectionsLeavesAFullDisk(boolean drop, int compressibleBytes) {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         MongoDatabase database = node.client().getDatabase("d");
         for (int i = 0; i < 20; i++) {
             database.getCollection("kept" + i).insertOne(new Document());
-            database.getCollection("log" + i).insertMany(documents(10 * i, 10 * i + 10, 60_000));
+            List<Document> documents = documents(10 * i, 10 * i + 10, 60_000);
+            documents.forEach(each -> each.append("compressible", "x".repeat(compressibleBytes)));
+            database.getCollection("log" + i).insertMany(documents);
         }
         node.admin().run("{fsync: 1}");
         node.admin().run(FULL);
