@@ -39,6 +39,8 @@ public final class MemoryBudget {
         PARSED_CLUSTER("parsedClusterRequests", 60),
         /** Large documents read from storage, including the replies and proposals built from them. */
         DOCUMENTS("documents", 50),
+        /** Medium-sized documents that are read while {@link #DOCUMENTS} is full. A few long scans can fill that share. */
+        MEDIUM_DOCUMENTS("mediumDocuments", 10),
         /** Cursor batches being built, and replies received from other processes. */
         REPLIES("replies", 50),
         /** Large documents decoded into objects while an update is evaluated. */

@@ -24,6 +24,9 @@ public final class RequestMemory implements AutoCloseable {
 
     public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
 
+    /** A document is medium-sized if this many requests for it fit in their share. */
+    private static final int MEDIUM_READERS = 4;
+
     private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
     private static final ScopedValue<Decoded> DECODED = ScopedValue.newInstance();
     private static final RequestMemory UNCHARGED = closedInstance();
@@ -32,6 +35,7 @@ public final class RequestMemory implements AutoCloseable {
     private record Decoded(MemoryBudget.Reservation reservation, AtomicLong available) {}
 
     private final MemoryBudget.Reservation documents;
+    private final MemoryBudget.Reservation mediumDocuments;
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
     private final RetainedErrors errors = new RetainedErrors();
@@ -45,6 +49,7 @@ public final class RequestMemory implements AutoCloseable {
 
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
+        mediumDocuments = budget.open(MemoryBudget.Use.MEDIUM_DOCUMENTS);
         replies = budget.open(MemoryBudget.Use.REPLIES);
         query = new QueryMemory(budget);
         this.budget = budget;
@@ -121,9 +126,31 @@ public final class RequestMemory implements AutoCloseable {
     /** Waits for room to work on stored documents of this size, one at a time. */
     public void reserveDocument(int bytes) {
         yieldDecodeSlot();
-        if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
+        if (!tryReserveMedium(bytes) && !reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
             throw exhausted("read a document", bytes);
         }
+    }
+
+    /** Reserves room for a medium-sized document in either share, without waiting. */
+    private boolean tryReserveMedium(int bytes) {
+        long size = charge(bytes);
+        if (bytes <= EXEMPT_BYTES
+                || closed
+                || MEDIUM_READERS * size > budget.limit(MemoryBudget.Use.MEDIUM_DOCUMENTS)) {
+            return false;
+        }
+        boolean granted =
+                size <= mediumDocuments.bytes() || documents.tryGrowTo(size) || mediumDocuments.tryGrowTo(size);
+        if (closed) {
+            // A parallel task outlived its request.
+            documents.close();
+            mediumDocuments.close();
+        }
+        return granted;
+    }
+
+    private static long charge(int bytes) {
+        return COPIES * EXEMPT_BYTES * Math.ceilDiv(bytes, EXEMPT_BYTES);
     }
 
     /** Waits for room for decoded values, then runs a computation that must not wait for other requests. */
@@ -190,8 +217,7 @@ public final class RequestMemory implements AutoCloseable {
         if (bytes <= EXEMPT_BYTES || closed) {
             return true;
         }
-        boolean granted = reservation.growTo(
-                COPIES * EXEMPT_BYTES * Math.ceilDiv(bytes, EXEMPT_BYTES), clock, timeoutNanos, interruption);
+        boolean granted = reservation.growTo(charge(bytes), clock, timeoutNanos, interruption);
         if (closed) {
             reservation.close(); // A parallel task outlived its request.
         }
@@ -214,6 +240,7 @@ public final class RequestMemory implements AutoCloseable {
     public void close() {
         closed = true;
         documents.close();
+        mediumDocuments.close();
         replies.close();
         query.close();
         releaseSlot();

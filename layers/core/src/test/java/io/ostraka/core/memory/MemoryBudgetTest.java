@@ -1,6 +1,7 @@
 package io.ostraka.core.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.time.Clock;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,22 @@ class MemoryBudgetTest {
         assertThat(first.tryGrowTo(1) && second.tryGrowTo(1)).isTrue();
         assertThat(second.growTo(2_000, Clock.SYSTEM, 0, () -> {})).isFalse();
         assertThat(first.growTo(2_000, Clock.SYSTEM, 0, () -> {})).isTrue();
+    }
+
+    @Test
+    void mediumDocumentsDoNotWaitForReadersOfLargeOnes() {
+        MemoryBudget heap = new MemoryBudget(128 << 20);
+        try (RequestMemory scan = new RequestMemory(heap, Clock.SYSTEM);
+                RequestMemory read = new RequestMemory(heap, Clock.SYSTEM)) {
+            scan.reserveDocument(16 << 20);
+            read.interruptWith(() -> {
+                throw new IllegalStateException("waiting");
+            });
+            read.reserveDocument(100_000);
+            assertThat(heap.reserved(MemoryBudget.Use.MEDIUM_DOCUMENTS)).isPositive();
+            assertThatThrownBy(() -> read.reserveDocument(2 << 20)).hasMessage("waiting");
+        }
+        assertThat(heap.reserved(MemoryBudget.Use.MEDIUM_DOCUMENTS)).isZero();
     }
 
     @Test
