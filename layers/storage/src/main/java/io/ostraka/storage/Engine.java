@@ -55,7 +55,7 @@ public final class Engine implements AutoCloseable {
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
     private final Set<RecordWatch> watches = new CopyOnWriteArraySet<>();
     private final IdleWalks idle;
-    private final StoreFiles files = new StoreFiles(this);
+    private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean shuttingDown;
@@ -66,6 +66,8 @@ public final class Engine implements AutoCloseable {
         this.resources = resources;
         this.opened = opened;
         idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
+        files = new StoreFiles(this, resources.openStores());
+        resources.openStores().add(files);
     }
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
@@ -407,6 +409,7 @@ public final class Engine implements AutoCloseable {
     @Override
     public void close() {
         shuttingDown = true;
+        resources.openStores().remove(files);
         files.unfreeze();
         flushForShutdown();
         endCompactions();

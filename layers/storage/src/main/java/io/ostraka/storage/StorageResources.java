@@ -2,6 +2,8 @@ package io.ostraka.storage;
 
 import io.ostraka.storage.files.NativeLibrary;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.LRUCache;
@@ -22,6 +24,7 @@ public final class StorageResources implements AutoCloseable {
     private final BloomFilter filter;
     private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
     private final AtomicInteger stores = new AtomicInteger();
+    private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
 
     private StorageResources(StorageLimits limits, int processors) {
         this.limits = limits;
@@ -47,6 +50,11 @@ public final class StorageResources implements AutoCloseable {
 
     RecordCache newRecordCache() {
         return new RecordCache(rings, stores.incrementAndGet(), limits.recordCacheBytes());
+    }
+
+    /** Returns the mutable set in which each engine registers while it is open. */
+    Set<StoreFiles> openStores() {
+        return openStores;
     }
 
     ValueReader values() {

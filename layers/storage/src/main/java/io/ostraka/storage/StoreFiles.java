@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,6 +32,10 @@ public final class StoreFiles {
     private static final long MARGIN_BYTES = 4 << 20;
 
     private final Engine engine;
+
+    /** The open stores of this process. The members of an embedded cluster share one disk. */
+    private final Set<StoreFiles> stores;
+
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
@@ -43,7 +48,8 @@ public final class StoreFiles {
     private volatile boolean freezeRequested;
     private volatile boolean frozen;
 
-    StoreFiles(Engine engine) {
+    StoreFiles(Engine engine, Set<StoreFiles> stores) {
+        this.stores = stores;
         this.engine = engine;
     }
 
@@ -187,6 +193,12 @@ public final class StoreFiles {
         return writtenSinceFlush.get();
     }
 
+    /** Returns the most disk space that flushing all stores of this process can take. */
+    public long processFlushBytes() {
+        var _ = flushBytes(); // The other stores refresh their own estimates.
+        return stores.stream().mapToLong(store -> store.writtenSinceFlush.get()).sum();
+    }
+
     void wrote(long bytes) {
         writtenSinceFlush.addAndGet(bytes);
     }
@@ -234,7 +246,10 @@ public final class StoreFiles {
 
     /** Returns the disk space below which a primary must reject writes that add data. */
     public long workingBytes() {
-        return flushBytes() + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
+        // Each other store keeps writing until it next samples the free space.
+        return processFlushBytes()
+                + (stores.size() - 1) * MARGIN_BYTES
+                + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
     }
 
     /** Returns the disk space that concurrent compactions can take before they delete their inputs. */

@@ -21,6 +21,22 @@ class CompactionSpaceTest {
     }
 
     @Test
+    void theReserveCoversTheUnflushedWritesOfOtherOpenStores(@TempDir Path directory) {
+        int unflushed = 12 << 20;
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory.resolve("a"), resources)) {
+            long alone = engine.files().workingBytes();
+            try (Engine other = Engine.open(directory.resolve("b"), resources);
+                    Batch batch = other.batch()) {
+                new RecordStore(1).put(batch, RecordId.of(1), new byte[unflushed]);
+                other.writeUnlogged(batch);
+                assertThat(engine.files().workingBytes()).isGreaterThan(alone + unflushed);
+            }
+            assertThat(engine.files().workingBytes()).isEqualTo(alone);
+        }
+    }
+
+    @Test
     void onlyACompactionThatFitsRuns(@TempDir Path directory) {
         long free = 12 << 20;
         RecordStore records = new RecordStore(1);

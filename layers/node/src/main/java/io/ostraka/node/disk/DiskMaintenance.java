@@ -128,7 +128,7 @@ public final class DiskMaintenance implements AutoCloseable {
         long start = clock.nanos();
         if (low) {
             engine.files().unlessFrozen(machine::trimJournal);
-            long unflushed = engine.files().flushBytes();
+            long unflushed = engine.files().processFlushBytes();
             if (unflushed >= 2 * MIN_BYTES && freeBytes.getAsLong() > unflushed) {
                 engine.files().flushUnlessFrozen();
             }
