@@ -162,8 +162,8 @@ final class SpaceReclaimer {
                 add(OPLOG_IMAGES);
             }
             if (!started || diskLow) {
-                started = true;
                 addOversized(view);
+                started = true;
             }
             deletedBytes
                     .entrySet()
@@ -251,6 +251,10 @@ final class SpaceReclaimer {
             long live = liveBytes(view, entry);
             if (size - live < MIN_BYTES || size - live < MIN_GAIN * live) {
                 oversized.remove(entry.ident());
+                if (!started && size > live && size - live < MIN_BYTES) {
+                    // Only at startup: compaction does not remove the error of a small estimate.
+                    deletedBytes.merge(entry.ident(), size - live, Math::max);
+                }
             } else if (size != oversized.getOrDefault(entry.ident(), 0L) && addCollection(entry)) {
                 oversized.put(entry.ident(), size);
             }

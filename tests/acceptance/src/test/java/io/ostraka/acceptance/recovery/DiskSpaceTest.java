@@ -134,6 +134,24 @@ class DiskSpaceTest {
     }
 
     @Test
+    @Tag("long")
+    void smallDeletionsAreFreedAfterARestart() {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        MongoDatabase database = node.client().getDatabase("d");
+        for (int i = 0; i < 20; i++) {
+            database.getCollection("log" + i).insertMany(documents(10 * i, 10 * i + 10, 60_000));
+        }
+        node.admin().run("{fsync: 1}");
+        Awaiting.await(() -> tableBytes(node).orElse(0) > 24_000_000);
+        for (int i = 0; i < 20; i++) {
+            database.getCollection("log" + i).deleteMany(new Document());
+        }
+        Node restarted = members.restart(node);
+        restarted.admin().run(FULL);
+        Awaiting.await(() -> tableBytes(restarted).orElse(Long.MAX_VALUE) < 17_000_000);
+    }
+
+    @Test
     void overwrittenDataLeavesAFullDisk() {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         data(node.client()).insertMany(documents(0, 20, 60_000));
