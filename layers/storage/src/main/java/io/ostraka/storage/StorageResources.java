@@ -25,6 +25,7 @@ public final class StorageResources implements AutoCloseable {
     private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
     private final AtomicInteger stores = new AtomicInteger();
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
+    private final PendingWrites pendingWrites = new PendingWrites();
 
     private StorageResources(StorageLimits limits, int processors) {
         this.limits = limits;
@@ -50,6 +51,10 @@ public final class StorageResources implements AutoCloseable {
 
     RecordCache newRecordCache() {
         return new RecordCache(rings, stores.incrementAndGet(), limits.recordCacheBytes());
+    }
+
+    public PendingWrites pendingWrites() {
+        return pendingWrites;
     }
 
     /** Returns the mutable set in which each engine registers while it is open. */

@@ -193,6 +193,12 @@ public final class Member implements AutoCloseable {
                 parts.proposer().gate(),
                 () -> owner.isPresent() ? Optional.empty() : Optional.of(local().fsyncLock));
         machine.statistics().rowCounters().countUnless(this::isLeader);
+        if (owner.isEmpty()) {
+            settings.resources()
+                    .pendingWrites()
+                    .register(engine, settings.setName(), parts.proposer()::pendingDiskBytes);
+            reserve.shareWith(settings.resources().pendingWrites()::bytes);
+        }
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
         rules = new StoredRules(this);
@@ -640,6 +646,7 @@ public final class Member implements AutoCloseable {
                 local.close();
             }
         }
+        settings.resources().pendingWrites().unregister(engine);
         maintenance.stop();
         engine.files().unfreeze();
         set.group().close();

@@ -199,11 +199,15 @@ public final class Proposer {
         propose(locks.begin(), new ChangeList(0, false, DataFormat.FIRST), operation, _ -> {});
     }
 
+    /** Returns the size of the proposed and prepared writes that still need disk space. */
+    public long pendingDiskBytes() {
+        return pendingBytes.get() + DiskReserve.pendingShare(preparedBytes.getAsLong());
+    }
+
     /** Every write passes through here, so this is where the disk reserve holds. */
     private byte[] encode(ChangeList changes) {
         if (changes.needsDiskSpace()) {
-            reserve.admit(
-                    changes.diskBytes(), pendingBytes.get() + DiskReserve.pendingShare(preparedBytes.getAsLong()));
+            reserve.admit(changes.diskBytes(), pendingDiskBytes());
         }
         return changes.encode(reading());
     }

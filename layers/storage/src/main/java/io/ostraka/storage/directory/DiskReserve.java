@@ -23,10 +23,14 @@ public final class DiskReserve {
     /** The copies that a prepared write has yet to make. */
     private static final int COMMIT_COPIES = 3;
 
+    /** Smaller writes fit in the reserve, and skip the sum over all members of the process. */
+    private static final long LARGE_WRITE_BYTES = 256 << 10;
+
     private final LongSupplier freeBytes;
     private final LongSupplier workingBytes;
     private final Clock clock;
     private final AtomicLong admittedBytes = new AtomicLong();
+    private volatile LongSupplier processPendingBytes = () -> 0;
     private volatile long configuredBytes;
     private volatile Sample sample;
     private volatile boolean reached;
@@ -54,6 +58,11 @@ public final class DiskReserve {
         this.configuredBytes = configuredBytes;
         this.clock = clock;
         sample = new Sample(clock.nanos() - SAMPLE_INTERVAL_NANOS, 0, 0);
+    }
+
+    /** Makes large writes leave room for the pending writes of all members that share the disk. */
+    public void shareWith(LongSupplier pendingBytes) {
+        processPendingBytes = pendingBytes;
     }
 
     /** Sets the configured size. */
@@ -121,7 +130,8 @@ public final class DiskReserve {
     public void admit(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         check();
-        long needed = COPIES * pendingBytes + bytes() / 2;
+        long shared = pendingBytes < LARGE_WRITE_BYTES ? 0 : processPendingBytes.getAsLong();
+        long needed = COPIES * Math.max(pendingBytes, shared) + bytes() / 2;
         if (sample.freeBytes() < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "The write needs %d bytes of free disk space, but only %d are available. Free some space, or write less at once.",

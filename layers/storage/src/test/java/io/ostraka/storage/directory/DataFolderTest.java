@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.time.Clock;
+import io.ostraka.storage.PendingWrites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,5 +176,20 @@ class DataFolderTest {
         assertThatThrownBy(() -> reserve.admit(1 << 20, 256 << 20))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
+    }
+
+    @Test
+    void aLargeWriteNeedsRoomForEveryMemberOnItsDisk() {
+        long size = 25 << 20;
+        PendingWrites pending = new PendingWrites();
+        DiskReserve reserve = new DiskReserve(() -> 600 << 20, 256 << 20, Clock.SYSTEM);
+        reserve.shareWith(pending::bytes);
+        pending.register("a0", "a", () -> size);
+        pending.register("a1", "a", () -> 0);
+        pending.register("b0", "b", () -> size);
+        pending.register("b1", "b", () -> 0);
+        assertThatThrownBy(() -> reserve.admit(size, size)).hasMessageContaining("The write needs");
+        pending.unregister("b1");
+        reserve.admit(size, size);
     }
 }
