@@ -111,4 +111,21 @@ public final class MetaRows {
         byte[] value = view.get(Family.META, totalsKey(ident));
         return value == null ? Totals.ZERO : Totals.decode(value);
     }
+
+    /** Returns the bytes of a collection's deleted documents that this member has not compacted. */
+    public static long deletedBytes(ReadView view, int ident) {
+        byte[] value = view.get(Family.META, totalsKey(ident));
+        return value == null ? 0 : Totals.deletedBytes(value);
+    }
+
+    static void subtractDeletedBytes(ReadView view, Batch batch, int ident, long bytes) {
+        byte[] value = view.get(Family.META, totalsKey(ident));
+        if (value != null && Totals.deletedBytes(value) > 0) {
+            long remaining = Math.max(0, Totals.deletedBytes(value) - bytes);
+            batch.put(
+                    Family.META,
+                    totalsKey(ident),
+                    Totals.decode(value).encode(Totals.lastRecord(value).orElseThrow(), remaining));
+        }
+    }
 }

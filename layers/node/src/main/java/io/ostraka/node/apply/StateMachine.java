@@ -233,6 +233,16 @@ public final class StateMachine implements ReplicatedState {
         });
     }
 
+    /** Lowers {@link MetaRows#deletedBytes} after a compaction. */
+    public void recordCompaction(int collection, long deletedBytes) {
+        writeDerived(batch -> {
+            try (ReadView view = engine.read()) {
+                MetaRows.subtractDeletedBytes(view, batch, collection, deletedBytes);
+                stored.counters().remove(collection);
+            }
+        });
+    }
+
     /** Returns the idents of the dropped collections and indexes that the history still needs. */
     public Set<Integer> retainedIdents() {
         writing.lock();

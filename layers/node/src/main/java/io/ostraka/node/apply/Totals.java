@@ -17,6 +17,7 @@ public record Totals(DocumentSum all, DocumentSum notOwned) {
 
     private static final byte VERSION = 1;
     private static final int COUNTER_BYTES = 49;
+    private static final int DELETED_OFFSET = COUNTER_BYTES + Long.BYTES;
 
     Totals plus(Change.Count count) {
         return new Totals(all.plus(count.all()), notOwned.plus(count.unowned()));
@@ -59,11 +60,15 @@ public record Totals(DocumentSum all, DocumentSum notOwned) {
                 : OptionalLong.empty();
     }
 
-    byte[] encode(long lastRecord) {
-        ByteBuffer buffer = ByteBuffer.allocate(COUNTER_BYTES + Long.BYTES).put(VERSION);
+    static long deletedBytes(byte[] stored) {
+        return stored.length > DELETED_OFFSET ? Keys.getLong(stored, DELETED_OFFSET) : 0;
+    }
+
+    byte[] encode(long lastRecord, long deletedBytes) {
+        ByteBuffer buffer = ByteBuffer.allocate(DELETED_OFFSET + Long.BYTES).put(VERSION);
         put(buffer, all);
         put(buffer, notOwned);
-        return buffer.putLong(lastRecord).array();
+        return buffer.putLong(lastRecord).putLong(deletedBytes).array();
     }
 
     private static void put(ByteBuffer buffer, DocumentSum sum) {

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class VersionedBatch {
-    /** A collection's totals, and the highest record number that it has had. */
-    record Counters(Totals totals, long lastRecord) {
+    /** A collection's totals, the highest record number that it has had, and its deletions that await compaction. */
+    record Counters(Totals totals, long lastRecord, long deletedBytes) {
         byte[] encode() {
-            return totals.encode(lastRecord);
+            return totals.encode(lastRecord, deletedBytes);
         }
     }
 
@@ -90,7 +90,7 @@ final class VersionedBatch {
                     document);
         }
         if (id.number() > now.lastRecord()) {
-            counters.put(collection, new Counters(now.totals(), id.number()));
+            counters.put(collection, new Counters(now.totals(), id.number(), now.deletedBytes()));
         }
         if (document == null) {
             batch.delete(Family.RECORDS, key);
@@ -146,7 +146,12 @@ final class VersionedBatch {
 
     void count(Change.Count count) {
         Counters now = touch(count.collection());
-        counters.put(count.collection(), new Counters(now.totals().plus(count), now.lastRecord()));
+        long deleted = count.collection() == Change.OPLOG
+                ? 0
+                : Math.max(0, -count.all().bytes());
+        counters.put(
+                count.collection(),
+                new Counters(now.totals().plus(count), now.lastRecord(), now.deletedBytes() + deleted));
     }
 
     /** Returns a collection's counters. They are shared by all writers, so their history follows the order of application. */
@@ -164,7 +169,7 @@ final class VersionedBatch {
     private Counters storedCounters(int collection) {
         byte[] stored = store.get(Family.META, MetaRows.totalsKey(collection));
         if (stored == null) {
-            return new Counters(Totals.ZERO, 0);
+            return new Counters(Totals.ZERO, 0, 0);
         }
         return new Counters(
                 Totals.decode(stored),
@@ -174,7 +179,8 @@ final class VersionedBatch {
                                 : new RecordStore(collection)
                                         .last(store)
                                         .map(RecordId::number)
-                                        .orElse(0L)));
+                                        .orElse(0L)),
+                Totals.deletedBytes(stored));
     }
 
     /** Changes the catalog entry of a collection. */

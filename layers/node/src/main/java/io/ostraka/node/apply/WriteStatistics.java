@@ -4,17 +4,13 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.heat.KeySampler;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Observes applied proposals: samples their shard keys, and counts replicated writes and deleted bytes. Thread-safe. */
+/** Observes applied proposals: samples their shard keys, and counts replicated writes. Thread-safe. */
 @NullMarked
 public final class WriteStatistics {
     private final KeySampler keySampler = new KeySampler();
     private final RowCounters rowCounters = new RowCounters();
-    private final Map<Integer, Long> deletedBytes = new ConcurrentHashMap<>();
 
     void observe(Proposal proposal, Catalog catalog) {
         boolean secondary = rowCounters.isFollowing();
@@ -34,9 +30,7 @@ public final class WriteStatistics {
                             collection,
                             row.header(),
                             row.header().find("o2").document());
-                case Change.Count count
-                when count.all().bytes() < 0 ->
-                    deletedBytes.merge(count.collection(), -count.all().bytes(), Long::sum);
+
                 default -> {}
             }
         }
@@ -48,12 +42,5 @@ public final class WriteStatistics {
 
     public RowCounters rowCounters() {
         return rowCounters;
-    }
-
-    /** Returns the bytes of documents deleted from each collection since the previous call, by ident. */
-    public Map<Integer, Long> takeDeletedBytes() {
-        Map<Integer, Long> taken = new HashMap<>();
-        deletedBytes.keySet().forEach(ident -> taken.put(ident, deletedBytes.remove(ident)));
-        return taken;
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.Totals;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the key ranges that hold deleted data, once no snapshot needs it. RocksDB does that only when later writes
- * happen to reach them. Dropped ranges are derived from the catalog, so a restart loses no work. Not thread-safe.
+ * happen to reach them. Dropped ranges are derived from the catalog and deletions from stored counts, so both survive a
+ * restart. Not thread-safe.
  */
 @NullMarked
 final class SpaceReclaimer {
@@ -64,6 +66,10 @@ final class SpaceReclaimer {
 
     /** The idents, or for the oplog the cluster times, from {@code from} up to {@code to}. */
     private record Range(Family family, long from, long to, boolean deleted) {
+        boolean contains(Range other) {
+            return family == other.family && from <= other.from && other.to <= to;
+        }
+
         byte[] key(long bound) {
             return switch (family) {
                 case OPLOG -> deleted ? OplogRow.key(bound, 0) : OplogImages.key((int) bound);
@@ -77,6 +83,14 @@ final class SpaceReclaimer {
 
     /** A range with too little deleted data for a job of its own. */
     private record Fragment(Range range, long deletedBytes, Runnable onQueued) {}
+
+    /**
+     * The deletions in a collection that are not queued yet.
+     *
+     * @param storedBytes the stored count, which also covers the queued deletions
+     * @param share the deleted fraction of the collection
+     */
+    private record Deletions(CollectionEntry collection, long bytes, long storedBytes, double share) {}
 
     private static final class Job {
         final Range range;
@@ -106,7 +120,9 @@ final class SpaceReclaimer {
     private final Views views;
     private final Clock clock;
     private final Map<JobKey, Job> jobs = new LinkedHashMap<>();
-    private final Map<Integer, Long> deletedBytes = new HashMap<>();
+
+    /** The part of each collection's stored count of deleted bytes that has been queued, by ident. */
+    private final Map<Integer, Long> queuedBytes = new HashMap<>();
 
     /** Dropped ranges that need no more work. Records that oplog entries refer to remain until those are truncated. */
     private final Set<Range> finished = new HashSet<>();
@@ -135,7 +151,7 @@ final class SpaceReclaimer {
     void plan(boolean diskLow) {
         views.pruneCounters();
         double gain = diskLow ? MIN_GAIN_ON_LOW_DISK : MIN_GAIN;
-        machine.statistics().takeDeletedBytes().forEach((ident, bytes) -> deletedBytes.merge(ident, bytes, Long::sum));
+        engine.files().unlessFrozen(this::recordCompactions);
         try (View view = views.open()) {
             Catalog catalog = view.catalog();
             Set<Range> dropped = new LinkedHashSet<>(
@@ -146,7 +162,8 @@ final class SpaceReclaimer {
                             .flatMap(entry -> entry.indexes().stream())
                             .mapToInt(IndexEntry::ident),
                     catalog));
-            addFragments(view, dropped, gain);
+            List<Deletions> deletions = findDeletions(view, gain);
+            addFragments(view, dropped, deletions, gain);
             dropped.add(new Range(Family.OPLOG, 0, view.oplogFrom(), true));
             dropped.add(new Range(Family.UNDO, 0, view.historyStart(), true));
             finished.retainAll(dropped);
@@ -165,28 +182,57 @@ final class SpaceReclaimer {
                 addOversized(view);
                 started = true;
             }
-            deletedBytes
-                    .entrySet()
-                    .removeIf(count -> count.getValue() <= 0
-                            || catalog.byIdent(count.getKey())
-                                    .map(entry -> addDeletions(view, entry, count.getValue(), gain))
-                                    .orElse(true));
+            deletions.forEach(this::addDeletions);
         }
     }
 
-    /** Returns whether the deletions were large enough for jobs of their own, and have been queued. */
-    private boolean addDeletions(View view, CollectionEntry entry, long bytes, double gain) {
-        long remaining = view.totals(entry).bytes();
-        if (bytes < MIN_BYTES || bytes < gain * remaining || !addCollection(entry)) {
-            return false;
+    private List<Deletions> findDeletions(View view, double gain) {
+        List<Deletions> found = new ArrayList<>();
+        for (CollectionEntry entry : view.catalog().all()) {
+            long stored = MetaRows.deletedBytes(view.store(), entry.ident());
+            long bytes = stored - queuedBytes.getOrDefault(entry.ident(), 0L);
+            if (bytes > 0) {
+                long remaining = view.totals(entry).bytes();
+                if (bytes >= gain * remaining) {
+                    found.add(new Deletions(entry, bytes, stored, (double) bytes / (bytes + remaining)));
+                }
+            }
         }
-        double share = (double) bytes / (bytes + remaining);
-        ranges(entry).forEach(range -> deletedShares.merge(range, share, (old, next) -> old + (1 - old) * next));
-        return true;
+        return found;
+    }
+
+    /** Queues deletions that are large enough for jobs of their own. */
+    private void addDeletions(Deletions deletions) {
+        if (deletions.bytes() >= MIN_BYTES && addCollection(deletions.collection())) {
+            markQueued(deletions);
+            for (Range range : ranges(deletions.collection())) {
+                deletedShares.merge(range, deletions.share(), (old, next) -> old + (1 - old) * next);
+            }
+        }
+    }
+
+    private void markQueued(Deletions deletions) {
+        queuedBytes.put(deletions.collection().ident(), deletions.storedBytes());
+    }
+
+    /** Lowers the stored counts of the collections whose jobs have finished. */
+    private void recordCompactions() {
+        Map.copyOf(queuedBytes).forEach((ident, bytes) -> {
+            if (views.catalog().byIdent(ident).filter(this::awaitsCompaction).isEmpty()) {
+                machine.recordCompaction(ident, bytes);
+                queuedBytes.remove(ident);
+            }
+        });
+    }
+
+    private boolean awaitsCompaction(CollectionEntry collection) {
+        return deletedShares.containsKey(live(Family.RECORDS, collection.ident()))
+                || ranges(collection).stream()
+                        .anyMatch(range -> jobs.values().stream().anyMatch(job -> job.range.contains(range)));
     }
 
     /** Finds deleted data that is spread over many small collections and indexes. */
-    private void addFragments(View view, Set<Range> dropped, double gain) {
+    private void addFragments(View view, Set<Range> dropped, List<Deletions> deletions, double gain) {
         grouped.retainAll(dropped);
         List<Fragment> fragments = new ArrayList<>();
         for (Range range : dropped) {
@@ -194,15 +240,13 @@ final class SpaceReclaimer {
                 fragments.add(new Fragment(range, size(range), () -> grouped.add(range)));
             }
         }
-        deletedBytes.forEach((ident, bytes) -> view.catalog().byIdent(ident).ifPresent(entry -> {
-            long remaining = view.totals(entry).bytes();
-            if (bytes < MIN_BYTES && bytes >= gain * remaining) {
-                double share = (double) bytes / (bytes + remaining);
-                for (Range range : ranges(entry)) {
-                    fragments.add(new Fragment(range, (long) (share * size(range)), () -> deletedBytes.remove(ident)));
+        for (Deletions each : deletions) {
+            if (each.bytes() < MIN_BYTES) {
+                for (Range range : ranges(each.collection())) {
+                    fragments.add(new Fragment(range, (long) (each.share() * size(range)), () -> markQueued(each)));
                 }
             }
-        }));
+        }
         deletedShares
                 .keySet()
                 .retainAll(view.catalog().all().stream()
@@ -243,7 +287,7 @@ final class SpaceReclaimer {
         }
     }
 
-    /** Finds what the counts of deleted bytes miss: overwritten documents, and deletions before a restart. */
+    /** Finds what the counts of deleted bytes miss: overwritten documents, and the deletions of earlier releases. */
     private void addOversized(View view) {
         oversized.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
         for (CollectionEntry entry : view.catalog().all()) {
@@ -251,10 +295,7 @@ final class SpaceReclaimer {
             long live = liveBytes(view, entry);
             if (size - live < MIN_BYTES || size - live < MIN_GAIN * live) {
                 oversized.remove(entry.ident());
-                if (!started && size > live && size - live < MIN_BYTES) {
-                    // Only at startup: compaction does not remove the error of a small estimate.
-                    deletedBytes.merge(entry.ident(), size - live, Math::max);
-                }
+
             } else if (size != oversized.getOrDefault(entry.ident(), 0L) && addCollection(entry)) {
                 oversized.put(entry.ident(), size);
             }

@@ -13,6 +13,8 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
+import io.ostraka.node.apply.MetaRows;
+import io.ostraka.node.view.View;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -152,6 +154,42 @@ class DiskSpaceTest {
     }
 
     @Test
+    void deletionsOfCompressibleDocumentsAreFreedOnceAfterARestart() {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        List<Document> documents = documents(0, 300, 10_000);
+        documents.forEach(each -> each.append("compressible", "x".repeat(30_000)));
+        data(node.client()).insertMany(documents);
+        node.admin().run("{fsync: 1}");
+        data(node.client()).deleteMany(Document.parse("{_id: {$gte: 90}}"));
+        Node restarted = members.restart(node);
+        assertThat(storageSize(restarted)).isGreaterThan(2_900_000);
+        assertThat(uncompactedBytes(restarted)).isGreaterThan(210 * 40_000);
+        restarted.admin().run(FULL);
+        Awaiting.await(() -> uncompactedBytes(restarted) == 0);
+        assertThat(storageSize(restarted)).isLessThan(1_200_000);
+        data(restarted.client()).deleteOne(new Document());
+        assertThat(uncompactedBytes(restarted)).isBetween(40_000L, 41_000L);
+        assertThat(data(restarted.client()).estimatedDocumentCount()).isEqualTo(89);
+    }
+
+    private static long uncompactedBytes(Node node) {
+        try (View view = node.process().member().parts().views().open()) {
+            return view.catalog().all().stream()
+                    .filter(entry -> entry.namespace().database().equals("d"))
+                    .mapToLong(entry -> MetaRows.deletedBytes(view.store(), entry.ident()))
+                    .sum();
+        }
+    }
+
+    private static long storageSize(Node node) {
+        return node.client()
+                .getDatabase("d")
+                .runCommand(new Document("collStats", "c"))
+                .get("storageSize", Number.class)
+                .longValue();
+    }
+
+    @Test
     void overwrittenDataLeavesAFullDisk() {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         data(node.client()).insertMany(documents(0, 20, 60_000));
@@ -165,12 +203,7 @@ class DiskSpaceTest {
             node.admin().run("{fsync: 1}");
         }
         node.admin().run(FULL);
-        Awaiting.await(() -> node.client()
-                        .getDatabase("d")
-                        .runCommand(new Document("collStats", "c"))
-                        .get("storageSize", Number.class)
-                        .longValue()
-                < 2_000_000);
+        Awaiting.await(() -> storageSize(node) < 2_000_000);
     }
 
     /** Counts a file that checkpoints share once. Empty if files changed meanwhile. */
