@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,6 +26,13 @@ public final class MemoryBudget {
     private static final long SMALL_BYTES = 256 << 10;
     private static final long INTERRUPT_CHECK_NANOS = 50_000_000;
 
+    /** A reservation takes at most this fraction of the free overflow, which always leaves room for smaller ones. */
+    private static final int OVERFLOW_DIVISOR = 4;
+
+    /** The uses that a short request needs and that long queries can fill. */
+    private static final Set<Use> OVERFLOWING = Set.of(
+            Use.CLIENT_REQUESTS, Use.CLUSTER_REQUESTS, Use.PARSED, Use.PARSED_CLUSTER, Use.DOCUMENTS, Use.REPLIES);
+
     /** The purpose of a reservation, with its maximum percentage of the budget. */
     public enum Use {
         /** Client requests, including the proposals built from them. */
@@ -39,8 +47,8 @@ public final class MemoryBudget {
         PARSED_CLUSTER("parsedClusterRequests", 60),
         /** Large documents read from storage, including the replies and proposals built from them. */
         DOCUMENTS("documents", 50),
-        /** Medium-sized documents that are read while {@link #DOCUMENTS} is full. A few long scans can fill that share. */
-        MEDIUM_DOCUMENTS("mediumDocuments", 10),
+        /** Smaller requests, documents and replies whose own share is full. It is additional to the capacity. */
+        OVERFLOW("overflow", 10),
         /** Cursor batches being built, and replies received from other processes. */
         REPLIES("replies", 50),
         /** Large documents decoded into objects while an update is evaluated. */
@@ -125,8 +133,12 @@ public final class MemoryBudget {
         private final Use use;
         private volatile long bytes;
 
+        /** The share that holds the bytes: that of {@link #use}, or the overflow. */
+        private Use charged;
+
         private Reservation(Use use) {
             this.use = use;
+            charged = use;
         }
 
         public long bytes() {
@@ -153,7 +165,7 @@ public final class MemoryBudget {
          */
         public boolean tryGrowWithinShare(long size) {
             synchronized (MemoryBudget.this) {
-                long others = share(use).bytes - bytes;
+                long others = share(use).bytes - bytesIn(use);
                 boolean granted = size <= bytes
                         || others == 0
                         || fits(size)
@@ -166,7 +178,7 @@ public final class MemoryBudget {
         }
 
         /**
-         * Grows to {@code size} bytes, waiting in arrival order.
+         * Grows to {@code size} bytes, waiting in arrival order unless they fit in the overflow.
          *
          * @param interruption polled while waiting; throws to end the wait
          * @return false if the timeout elapsed or the thread was interrupted
@@ -200,25 +212,47 @@ public final class MemoryBudget {
                 Share share = share(use);
                 share.waiters.add(this);
                 // Holders skip the queue: they release memory only by finishing.
-                boolean next = bytes > 0 || equals(share.waiters.getFirst());
+                boolean next = bytesIn(use) > 0 || equals(share.waiters.getFirst());
                 boolean oldest = share.holders.isEmpty() || equals(share.holders.getFirst());
                 boolean granted = next && (oldest || fits(size));
                 if (granted) {
                     resize(Math.max(size, bytes));
                 }
-                return granted;
+                return granted || tryOverflow(Math.max(size, bytes));
             }
         }
 
+        private boolean tryOverflow(long size) {
+            long free = limit(Use.OVERFLOW) - share(Use.OVERFLOW).bytes + bytesIn(Use.OVERFLOW);
+            // A holder keeps its place in its own share, where it may become the oldest.
+            boolean granted = OVERFLOWING.contains(use) && bytesIn(use) == 0 && size <= free / OVERFLOW_DIVISOR;
+            if (granted) {
+                resize(Use.OVERFLOW, size);
+            }
+            return granted;
+        }
+
+        private long bytesIn(Use share) {
+            return charged == share ? bytes : 0;
+        }
+
         private boolean fits(long size) {
-            long more = size - bytes;
+            long more = size - bytesIn(use);
             return share(use).bytes + more <= limit(use) && total + more <= capacity;
         }
 
         private void resize(long size) {
-            Share share = share(use);
+            resize(use, size);
+        }
+
+        private void resize(Use target, long size) {
+            if (target != charged) {
+                resize(charged, 0);
+                charged = target;
+            }
+            Share share = share(target);
             share.bytes += size - bytes;
-            total += size - bytes;
+            total += target == Use.OVERFLOW ? 0 : size - bytes;
             bytes = size;
             if (size == 0) {
                 share.holders.remove(this);
@@ -236,7 +270,7 @@ public final class MemoryBudget {
         public void shrinkTo(long size) {
             if (size < bytes) {
                 synchronized (MemoryBudget.this) {
-                    resize(Math.min(size, bytes));
+                    resize(charged, Math.min(size, bytes));
                 }
                 released.ring();
             }

@@ -24,9 +24,6 @@ public final class RequestMemory implements AutoCloseable {
 
     public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
 
-    /** A document is medium-sized if this many requests for it fit in their share. */
-    private static final int MEDIUM_READERS = 4;
-
     private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
     private static final ScopedValue<Decoded> DECODED = ScopedValue.newInstance();
     private static final RequestMemory UNCHARGED = closedInstance();
@@ -34,8 +31,10 @@ public final class RequestMemory implements AutoCloseable {
     /** The reservation of the running computation, and the part of it that operators can still borrow. */
     private record Decoded(MemoryBudget.Reservation reservation, AtomicLong available) {}
 
+    private record LastRead(int size, long reservedBefore) {}
+
     private final MemoryBudget.Reservation documents;
-    private final MemoryBudget.Reservation mediumDocuments;
+
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
     private final RetainedErrors errors = new RetainedErrors();
@@ -44,12 +43,13 @@ public final class RequestMemory implements AutoCloseable {
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
     private volatile DecodeSlots.@Nullable Slot slot;
+    private volatile @Nullable LastRead lastRead;
     private volatile long slotBytes;
     private volatile boolean closed;
 
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
-        mediumDocuments = budget.open(MemoryBudget.Use.MEDIUM_DOCUMENTS);
+
         replies = budget.open(MemoryBudget.Use.REPLIES);
         query = new QueryMemory(budget);
         this.budget = budget;
@@ -126,27 +126,22 @@ public final class RequestMemory implements AutoCloseable {
     /** Waits for room to work on stored documents of this size, one at a time. */
     public void reserveDocument(int bytes) {
         yieldDecodeSlot();
-        if (!tryReserveMedium(bytes) && !reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
+        lastRead = new LastRead(bytes, documents.bytes());
+        if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
             throw exhausted("read a document", bytes);
         }
     }
 
-    /** Reserves room for a medium-sized document in either share, without waiting. */
-    private boolean tryReserveMedium(int bytes) {
-        long size = charge(bytes);
-        if (bytes <= EXEMPT_BYTES
-                || closed
-                || MEDIUM_READERS * size > budget.limit(MemoryBudget.Use.MEDIUM_DOCUMENTS)) {
-            return false;
+    /** Undoes the reservation for the document that this request has just read. The caller must not keep it. */
+    public static void discardDocument(int bytes) {
+        if (bytes > EXEMPT_BYTES) {
+            RequestMemory request = current();
+            LastRead last = request.lastRead;
+            if (last != null && last.size() == bytes) {
+                request.lastRead = null;
+                request.documents.shrinkTo(last.reservedBefore());
+            }
         }
-        boolean granted =
-                size <= mediumDocuments.bytes() || documents.tryGrowTo(size) || mediumDocuments.tryGrowTo(size);
-        if (closed) {
-            // A parallel task outlived its request.
-            documents.close();
-            mediumDocuments.close();
-        }
-        return granted;
     }
 
     private static long charge(int bytes) {
@@ -240,7 +235,7 @@ public final class RequestMemory implements AutoCloseable {
     public void close() {
         closed = true;
         documents.close();
-        mediumDocuments.close();
+
         replies.close();
         query.close();
         releaseSlot();

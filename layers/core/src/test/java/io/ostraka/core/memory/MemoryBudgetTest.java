@@ -36,10 +36,10 @@ class MemoryBudgetTest {
                 throw new IllegalStateException("waiting");
             });
             read.reserveDocument(100_000);
-            assertThat(heap.reserved(MemoryBudget.Use.MEDIUM_DOCUMENTS)).isPositive();
+            assertThat(heap.reserved(MemoryBudget.Use.OVERFLOW)).isPositive();
             assertThatThrownBy(() -> read.reserveDocument(2 << 20)).hasMessage("waiting");
         }
-        assertThat(heap.reserved(MemoryBudget.Use.MEDIUM_DOCUMENTS)).isZero();
+        assertThat(heap.reserved(MemoryBudget.Use.OVERFLOW)).isZero();
     }
 
     @Test
@@ -49,5 +49,42 @@ class MemoryBudgetTest {
                 .isTrue();
         assertThat(budget.reserved(MemoryBudget.Use.DOCUMENTS)).isEqualTo(400);
         assertThat(budget.waiting(MemoryBudget.Use.DOCUMENTS)).isZero();
+    }
+
+    @Test
+    void anyNumberOfLargerRequestsLeavesRoomForASmallerOne() {
+        for (int i = 0; i < 100; i++) {
+            var _ = budget.open(MemoryBudget.Use.PARSED).growTo(20, Clock.SYSTEM, 0, () -> {});
+        }
+        assertThat(budget.reserved(MemoryBudget.Use.PARSED)).isEqualTo(600);
+        assertThat(budget.reserved(MemoryBudget.Use.OVERFLOW)).isEqualTo(40);
+        assertThat(budget.open(MemoryBudget.Use.PARSED).growTo(10, Clock.SYSTEM, 0, () -> {}))
+                .isTrue();
+    }
+
+    @Test
+    void aReservationThatOutgrowsTheOverflowMovesToItsShare() {
+        assertThat(first.tryGrowTo(500)).isTrue();
+        assertThat(second.growTo(10, Clock.SYSTEM, 0, () -> {})).isTrue();
+        assertThat(second.growTo(400, Clock.SYSTEM, Long.MAX_VALUE, first::close))
+                .isTrue();
+        assertThat(budget.reserved(MemoryBudget.Use.OVERFLOW)).isZero();
+        assertThat(budget.reserved(MemoryBudget.Use.DOCUMENTS)).isEqualTo(400);
+        assertThat(budget.open(MemoryBudget.Use.OPERATORS).tryGrowTo(600)).isTrue();
+    }
+
+    @Test
+    void aDiscardedDocumentReleasesOnlyItsOwnMemory() {
+        MemoryBudget heap = new MemoryBudget(256 << 20);
+        try (RequestMemory scan = new RequestMemory(heap, Clock.SYSTEM)) {
+            long reserved = scan.call(() -> {
+                scan.reserveDocument(1 << 20);
+                scan.reserveDocument(16 << 20);
+                RequestMemory.discardDocument(16 << 20);
+                RequestMemory.discardDocument(1 << 20);
+                return heap.reserved(MemoryBudget.Use.DOCUMENTS);
+            });
+            assertThat(reserved).isEqualTo(RequestMemory.COPIES << 20);
+        }
     }
 }

@@ -39,7 +39,7 @@ final class Scans {
             for (Source.Stored record = records.next(); record != null; record = records.next()) {
                 context.interruption().check();
                 counters.oneDocument();
-                if (filter.test(record.document())) {
+                if (ScanFilter.accepts(filter, record.document())) {
                     return new Row(record.id(), record.document());
                 }
             }

@@ -110,7 +110,7 @@ final class SummarizedScan extends Operator {
                 continue;
             }
             examined();
-            if (filter.test(record.document())) {
+            if (ScanFilter.accepts(filter, record.document())) {
                 if (top.isPresent() && source.owns(record.document())) {
                     top.get().add(record.document());
                 }
