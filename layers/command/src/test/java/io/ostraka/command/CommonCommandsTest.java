@@ -16,6 +16,8 @@ import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operations;
@@ -185,5 +187,18 @@ class CommonCommandsTest {
                 .isTrue();
         assertThat(code("{endSessions: 5, $db: 'admin'}")).isEqualTo(14);
         assertThat(code("{ping: 1, lsid: {id: 5}, $db: 'admin'}")).isEqualTo(14);
+    }
+
+    @Test
+    void waitingForMemoryCountsTowardsMaxTimeMS() {
+        MemoryBudget budget = new MemoryBudget(2 << 20);
+        try (MemoryBudget.Reservation full = budget.open(MemoryBudget.Use.PARSED);
+                RequestMemory memory = new RequestMemory(budget, Clock.SYSTEM)) {
+            assertThat(full.tryGrowTo(budget.limit(MemoryBudget.Use.PARSED))).isTrue();
+            String large = "{ping: 1, comment: [%s0], maxTimeMS: 5, $db: 'admin'}".formatted("0, ".repeat(3_000));
+            assertThat(memory.<Integer, RuntimeException>call(() -> code(large)))
+                    .isEqualTo(50);
+            assertThat(memory.query().admissionNanos()).isPositive();
+        }
     }
 }

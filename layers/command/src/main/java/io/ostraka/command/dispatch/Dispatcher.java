@@ -31,7 +31,6 @@ import io.ostraka.wire.transport.FrameBounds;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
@@ -233,14 +232,28 @@ public final class Dispatcher {
             return;
         }
         RawCursor limit = message.body().find("maxTimeMS");
-        long nanos = limit != null && limit.isNumber()
-                ? TimeUnit.MILLISECONDS.toNanos(limit.value().asNumber().longValue())
-                : 0;
-        memory.reserveParsed(
-                client.ofCluster() ? MemoryBudget.Use.PARSED_CLUSTER : MemoryBudget.Use.PARSED,
-                bytes,
-                clock,
-                nanos > 0 ? Math.min(nanos, RequestMemory.WAIT_TIMEOUT_NANOS) : RequestMemory.WAIT_TIMEOUT_NANOS);
+        Deadline deadline = deadline(
+                limit != null && limit.isNumber()
+                        ? Math.min(Integer.MAX_VALUE, limit.value().asNumber().longValue())
+                        : 0);
+        try {
+            memory.reserveParsed(
+                    client.ofCluster() ? MemoryBudget.Use.PARSED_CLUSTER : MemoryBudget.Use.PARSED,
+                    bytes,
+                    clock,
+                    Math.min(deadline.nanosLeft(), RequestMemory.WAIT_TIMEOUT_NANOS));
+        } catch (CommandException e) {
+            throw deadline.hasPassed()
+                    ? ErrorCode.MAX_TIME_MS_EXPIRED.because("operation exceeded time limit while waiting for memory")
+                    : e;
+        }
+    }
+
+    private Deadline deadline(long maxTimeMillis) {
+        Deadline fromNow = Deadline.in(clock, maxTimeMillis);
+        return fromNow.isNever()
+                ? fromNow
+                : new Deadline(clock, fromNow.atNanos() - QueryMemory.current().admissionNanos());
     }
 
     private RawDocument runAuthorized(
@@ -260,7 +273,7 @@ public final class Dispatcher {
                 command.name(),
                 RawDocument.EMPTY,
                 own.options(),
-                Deadline.in(clock, own.maxTimeMillis()),
+                deadline(own.maxTimeMillis()),
                 clock.nanos(),
                 killed,
                 writes);
@@ -297,7 +310,7 @@ public final class Dispatcher {
                 command.name(),
                 Secrets.redact(command.name(), body),
                 options,
-                Deadline.in(clock, generic.maxTimeMillis()),
+                deadline(generic.maxTimeMillis()),
                 started,
                 killed,
                 writes);

@@ -22,6 +22,7 @@ public final class QueryMemory implements AutoCloseable {
     private MemoryBudget.@Nullable Reservation request;
     private MemoryBudget.@Nullable Reservation operators;
     private volatile long parsedBytes;
+    private volatile long admissionNanos;
     private long heldBytes;
     private long expandedBytes;
     private volatile boolean closed;
@@ -72,9 +73,24 @@ public final class QueryMemory implements AutoCloseable {
         }
         parsedBytes = bytes;
         if (bytes > (use == MemoryBudget.Use.UNAUTHENTICATED ? HANDSHAKE_BYTES : STEP_BYTES)
-                && !requestReservation(use).growTo(bytes, clock, timeoutNanos, () -> {})) {
+                && !awaitAdmission(requestReservation(use), bytes, clock, timeoutNanos)) {
             throw RequestMemory.exhausted("build a parsed request", bytes);
         }
+    }
+
+    /** Waits for memory that the request needs before its operation starts. Returns false after the timeout. */
+    public boolean awaitAdmission(MemoryBudget.Reservation reservation, long bytes, Clock clock, long timeoutNanos) {
+        long start = clock.nanos();
+        boolean granted = reservation.growTo(bytes, clock, timeoutNanos, () -> {});
+        synchronized (this) {
+            admissionNanos += clock.nanos() - start;
+        }
+        return granted;
+    }
+
+    /** The time spent in {@link #awaitAdmission}, which counts towards {@code maxTimeMS}. */
+    public long admissionNanos() {
+        return admissionNanos;
     }
 
     /** Whether the request's own estimate covers a decoded value. Internal commands have no estimate and never wait. */

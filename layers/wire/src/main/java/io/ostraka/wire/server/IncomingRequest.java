@@ -86,7 +86,8 @@ final class IncomingRequest implements AutoCloseable {
         int size = size(start);
         if (size > (use == MemoryBudget.Use.UNAUTHENTICATED ? FrameBounds.HANDSHAKE_BYTES : RequestMemory.EXEMPT_BYTES)
                 && !isReplication(start)) {
-            rejected = !reservation.growTo(RequestMemory.COPIES * size, server.clock(), timeoutNanos, () -> {});
+            rejected = !memory.query()
+                    .awaitAdmission(reservation, RequestMemory.COPIES * size, server.clock(), timeoutNanos);
             admittedNanos = rejected ? 0 : server.nanos() | 1;
         }
         return !rejected;
