@@ -56,6 +56,11 @@ final class MemberCalls implements RaftTransport {
         moved.put(member, address);
     }
 
+    void forgetMove(UUID member, String address) {
+        lookUp();
+        moved.remove(member, address);
+    }
+
     /** Where the set's configuration says that members are. Asked when one is not found. */
     void configuredBy(Supplier<Map<UUID, String>> addresses) {
         configuration = addresses;

@@ -80,6 +80,7 @@ public final class ReplicaSet {
     private final StandaloneMode standalone;
     private final InterimResync interimResync = new InterimResync(this);
     final DuplicateMember duplicate = new DuplicateMember(this);
+    final AnnouncedAddresses announced = new AnnouncedAddresses(this);
     private final VoterPoll voters = new VoterPoll(this);
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
@@ -429,7 +430,7 @@ public final class ReplicaSet {
             superseded.stop(request.incarnation());
         } else if (raft().filter(raft -> raft.incarnation().equals(request.incarnation()))
                 .isPresent()) {
-            moved(request.addresses());
+            announced.add(request.addresses());
         }
     }
 
@@ -480,6 +481,7 @@ public final class ReplicaSet {
     public void runMaintenance() {
         calls.lookUp();
         known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> {
+            announced.poll(known);
             damaged.remember(known, configuredAddress(), state());
             raft().ifPresent(raft -> voters.start(known, raft));
             raft().ifPresent(interimResync::poll);

@@ -487,6 +487,7 @@ public final class SetChanges {
         if (known.isEmpty()) {
             return;
         }
+        set.announced.discardOutdated(known.get(), operation);
         SetConfig config = known.get().config();
         List<SetConfig.Member> members = config.members().stream()
                 .map(member -> new SetConfig.Member(

@@ -20,6 +20,7 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.MemberRequests.ForceRequest;
 import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.RaftFolder;
@@ -401,6 +402,31 @@ class MemberReplacementTest {
         other.admin().run("{replSetInitiate: 1}");
         assertThatThrownBy(() -> throughRouter(config, shard.reversed(), _ -> {}))
                 .hasMessageContaining("reach another server");
+    }
+
+    @Test
+    @Tag("long")
+    void aNewPrimaryDoesNotRestoreAnOutdatedAddress() {
+        List<Node> nodes = start(3);
+        Node successor = nodes.get(1);
+        Node moved = nodes.getLast();
+        Document config =
+                ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
+        config.getList("members", Document.class).forEach(member -> member.put("priority", 1));
+        nodes.getFirst().admin().run(new Document("replSetReconfig", config));
+        data(nodes.getFirst().client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        // A secondary has this state after it applies a forced move and a later move at once.
+        var set = successor.process().member().set();
+        set.force(new ForceRequest(
+                set.raft().orElseThrow().incarnation(),
+                Map.of(moved.process().member().stamp().memberId(), "127.0.0.1:" + ChildProcess.freePorts(1)),
+                false));
+
+        successor.admin().run("{replSetStepUp: 1}");
+        ReplicaSets.awaitPrimary(successor.client());
+        data(successor.client()).insertOne(new Document());
+        awaitCopy(successor, moved);
+        assertThat(set.config().orElseThrow().member(moved.address())).isPresent();
     }
 
     @Test
