@@ -50,6 +50,7 @@ final class ForcedReconfiguration {
     private final SetConfig wanted;
     private final Operation operation;
     private final Map<String, MemberProbe> byHost = new LinkedHashMap<>();
+    private final Map<String, String> failures = new LinkedHashMap<>();
 
     /** The running members of the current group. */
     private final Map<UUID, MemberProbe> running = new LinkedHashMap<>();
@@ -127,10 +128,17 @@ final class ForcedReconfiguration {
                 .flatMap(config -> config.members().stream())
                 .map(SetConfig.Member::host)
                 .distinct()
-                .forEach(host -> MemberProbe.of(set, host, operation).ifPresent(found -> byHost.put(host, found)));
+                .forEach(host -> MemberProbe.of(
+                                set.calls(),
+                                set.name(),
+                                host,
+                                operation,
+                                error -> failures.put(host, String.valueOf(error.getMessage())))
+                        .ifPresent(found -> byHost.put(host, found)));
         if (byHost.values().stream().noneMatch(found -> isSelf(found) && isWanted(found))) {
             throw ErrorCode.NODE_NOT_FOUND.because(
-                    "No host described in new configuration with replica set name %s maps to this node", set.name());
+                    "No host described in new configuration with replica set name %s maps to this node%s",
+                    set.name(), failureAt(set.parts().address().get()));
         }
         for (MemberProbe found : byHost.values()) {
             MemberProbe first = found.isInGroupOf(set) ? running.putIfAbsent(found.id(), found) : null;
@@ -142,6 +150,11 @@ final class ForcedReconfiguration {
                         found.host()));
             }
         }
+    }
+
+    /** A running member can be unreachable too, for example if its certificate names its former host. */
+    private String failureAt(String host) {
+        return failures.containsKey(host) ? " (" + failures.get(host) + ")" : "";
     }
 
     private boolean isWanted(MemberProbe member) {
@@ -276,8 +289,8 @@ final class ForcedReconfiguration {
             MemberProbe found = byHost.get(member.host());
             if (found == null && member.votes()) {
                 throw ErrorCode.NODE_NOT_FOUND.because(
-                        "Cannot force the configuration: %s is unreachable. Start it, or remove it from the configuration.",
-                        member.host());
+                        "Cannot force the configuration: %s is unreachable%s. Start it, or remove it from the configuration.",
+                        member.host(), failureAt(member.host()));
             }
             if (found != null) {
                 set.format().checkJoining(found.host(), found.status());

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
@@ -38,11 +39,17 @@ record MemberProbe(String host, BsonDocument status) {
     }
 
     static Optional<MemberProbe> of(MemberCalls calls, String setName, String host, Operation operation) {
+        return of(calls, setName, host, operation, _ -> {});
+    }
+
+    static Optional<MemberProbe> of(
+            MemberCalls calls, String setName, String host, Operation operation, Consumer<CommandException> onFailure) {
         try {
             return Optional.of(new MemberProbe(host, calls.about(host, ReplicaSet.bounded(operation))))
                     .filter(probe -> probe.text("set").equals(setName));
         } catch (CommandException unreachable) {
             operation.checkAlive();
+            onFailure.accept(unreachable);
             return Optional.empty();
         }
     }

@@ -502,15 +502,19 @@ public final class ReplicaSet {
         return MemberProbe.describe(this);
     }
 
-    /** What another member tells about itself; empty if it does not answer in time. */
-    public Optional<BsonDocument> about(SetConfig.Member member, Operation operation) {
+    /** Returns another member's status, or throws the reason that it is unreachable. */
+    public BsonDocument requestStatus(SetConfig.Member member, Operation operation) {
         Optional<UUID> expected = known().map(known -> known.ids().get(member.id()));
         String host = addressOf(member);
+        return expected.isPresent()
+                ? calls.about(host, expected.get(), bounded(operation))
+                : calls.about(host, bounded(operation));
+    }
+
+    /** Returns another member's status, or empty if it is unreachable. */
+    public Optional<BsonDocument> about(SetConfig.Member member, Operation operation) {
         try {
-            return Optional.of(
-                    expected.isPresent()
-                            ? calls.about(host, expected.get(), bounded(operation))
-                            : calls.about(host, bounded(operation)));
+            return Optional.of(requestStatus(member, operation));
         } catch (CommandException unreachable) {
             operation.checkAlive();
             return Optional.empty();

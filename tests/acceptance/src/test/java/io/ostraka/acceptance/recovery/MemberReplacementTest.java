@@ -430,6 +430,18 @@ class MemberReplacementTest {
     }
 
     @Test
+    void statusAndAForcedReconfigurationReportWhyAMemberIsUnreachable() {
+        List<Node> nodes = start(2);
+        nodes.getLast()
+                .admin()
+                .run("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['"
+                        + MemberStatusRequest.NAME + "'], failInternalCommands: true, errorCode: 18}}");
+        assertThat(nodes.getFirst().admin().run("{replSetGetStatus: 1}").toJson())
+                .contains("failCommand");
+        nodes.forEach(node -> assertThatThrownBy(() -> force(node, nodes)).hasMessageContaining("failCommand"));
+    }
+
+    @Test
     void aMemberMovesToTheAddressOfOneThatStartsLater() {
         List<Node> nodes = start(3);
         Node primary = nodes.getFirst();

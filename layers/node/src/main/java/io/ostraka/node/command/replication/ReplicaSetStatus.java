@@ -2,6 +2,8 @@ package io.ostraka.node.command.replication;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.set.MemberDisks;
@@ -137,10 +139,18 @@ public final class ReplicaSetStatus {
 
     private BsonDocument other(SetConfig.Member other, SetConfig config, Operation operation) {
         long asked = clock.nanos();
-        Optional<BsonDocument> about = set.about(other, operation);
+        Optional<BsonDocument> about = Optional.empty();
+        String problem;
+        try {
+            about = Optional.of(set.requestStatus(other, operation));
+            problem = set.whyNotTheSame(other, about.get());
+        } catch (CommandException unreachable) {
+            operation.checkAlive();
+            problem = unreachable.code() == ErrorCode.MAX_TIME_MS_EXPIRED
+                    ? "The member did not reply in time"
+                    : String.valueOf(unreachable.getMessage());
+        }
         BsonDateTime now = new BsonDateTime(clock.wallMillis());
-        String problem =
-                about.map(status -> set.whyNotTheSame(other, status)).orElse("The member did not reply in time");
         if (about.isEmpty()
                 || (!problem.isEmpty() && !about.get().getBoolean("free").getValue())) {
             return row(other, MemberState.DOWN, 0)
