@@ -118,7 +118,7 @@ class MemberReplacementTest {
         Path hosts = damaged.directory().resolve("ostraka.hosts");
         Awaiting.await(() -> {
             try {
-                return CheckedFile.read(hosts).orElse("").endsWith(primary.address());
+                return Files.exists(hosts) && CheckedFile.read(hosts).orElse("").endsWith(primary.address());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
