@@ -98,12 +98,16 @@ final class ForcedReconfiguration {
     }
 
     private BsonDocument runOn(MemberProbe primary) {
+        checkKeepsPrimary(primary);
+        return isSelf(primary) ? runHere() : forward(primary);
+    }
+
+    private void checkKeepsPrimary(MemberProbe primary) {
         if (!isWanted(primary)) {
             throw ErrorCode.NODE_NOT_FOUND.because(
                     "Cannot force the configuration: it omits the primary, %s. Run rs.stepDown() there or stop it first.",
                     primary.host());
         }
-        return isSelf(primary) ? runHere() : forward(primary);
     }
 
     private BsonDocument runHere() {
@@ -170,10 +174,32 @@ final class ForcedReconfiguration {
         Map<UUID, String> addresses = new HashMap<>();
         running.forEach((id, member) -> addresses.put(id, member.host()));
         if (!present.addresses().entrySet().containsAll(addresses.entrySet())) {
+            checkBeforeAnnouncing();
             running.values()
                     .forEach(member ->
                             tell(member, new MemberRequests.ForceRequest(raft.incarnation(), addresses, false)));
         }
+    }
+
+    /** The primary stores announced addresses even if it then rejects the configuration. */
+    private void checkBeforeAnnouncing() {
+        running.values().stream()
+                .filter(member -> member.state() == MemberState.PRIMARY)
+                .forEach(this::checkKeepsPrimary);
+        Map<Integer, UUID> ids = new HashMap<>();
+        for (SetConfig.Member member : wanted.members()) {
+            MemberProbe found = byHost.get(member.host());
+            UUID id = present.ids().get(member.id());
+            if (found != null && found.isInGroupOf(set)) {
+                ids.put(member.id(), found.id());
+            } else if (id != null
+                    && !running.containsKey(id)
+                    && (found == null
+                            || member.host().equals(present.addresses().get(id)))) {
+                ids.put(member.id(), id); // This member can start later.
+            }
+        }
+        var _ = set.changes().identify(wanted, ids, operation);
     }
 
     private void tell(MemberProbe member, MemberRequests.ForceRequest request) {

@@ -188,7 +188,7 @@ public final class SetChanges {
     }
 
     /** Finds out who the members of a configuration are; those not known yet must be free. */
-    private KnownSet identify(SetConfig config, Map<Integer, UUID> before, Operation operation) {
+    KnownSet identify(SetConfig config, Map<Integer, UUID> before, Operation operation) {
         Map<Integer, UUID> ids = new HashMap<>();
         for (SetConfig.Member member : config.members()) {
             UUID id = before.get(member.id());

@@ -442,6 +442,35 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
+    void aRejectedForcedReconfigurationMovesNoMember() {
+        List<Node> nodes = start(3);
+        String primary = nodes.getFirst().address();
+        Node secondary = nodes.get(1);
+        Node other = members.replicaSet(Kind.ALONE, root.resolve("other"), 1).getFirst();
+        nodes.getLast().close();
+        Node moved = members.start(Kind.ALONE, nodes.getLast().directory(), ChildProcess.freePorts(1));
+        String unused = "127.0.0.1:" + ChildProcess.freePorts(1);
+        String alias = (primary.startsWith("localhost") ? "127.0.0.1:" : "localhost:")
+                + moved.process().port();
+        var set = nodes.getFirst().process().member().set();
+        var before = set.config().orElseThrow();
+
+        for (var rejected : List.of(
+                Map.entry("omits the primary", ReplicaSets.config(2, moved.address(), secondary.address())),
+                Map.entry("quorum check", ReplicaSets.config(2, primary, unused, moved.address())),
+                Map.entry("quorum check", ReplicaSets.config(2, primary, secondary.address(), moved.address(), unused)),
+                Map.entry("has data", ReplicaSets.config(2, primary, other.address(), moved.address())),
+                Map.entry("same member", ReplicaSets.config(2, primary, alias, moved.address())))) {
+            assertThatThrownBy(() -> moved.admin()
+                            .run(new Document("replSetReconfig", rejected.getValue()).append("force", true)))
+                    .hasMessageContaining(rejected.getKey());
+            set.changes().followAgain(Operation.ofProcess("maintenance", "admin", Deadline.never(Clock.SYSTEM)));
+            assertThat(set.config()).contains(before);
+        }
+    }
+
+    @Test
     void aMemberMovesToTheAddressOfOneThatStartsLater() {
         List<Node> nodes = start(3);
         Node primary = nodes.getFirst();
