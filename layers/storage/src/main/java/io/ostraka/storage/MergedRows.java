@@ -86,6 +86,7 @@ final class MergedRows implements Rows {
 
     /** Moves to the nearest visible row from the current key. */
     private boolean settle(boolean mayStay) {
+        value = null; // The next read can wait for memory, and the previous value may no longer be counted.
         for (boolean inclusive = mayStay; ; inclusive = false) {
             if (!inclusive && isBelowOnKey()) {
                 belowValid = backwards ? below.previous() : below.next();
@@ -98,7 +99,6 @@ final class MergedRows implements Rows {
                 visible = value != null;
             } else if (belowValid) {
                 key = below.key();
-                value = null;
                 visible = !isAboveRange() && !layer.hides(family, key);
             } else {
                 return false;

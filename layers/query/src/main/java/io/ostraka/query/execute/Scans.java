@@ -36,14 +36,18 @@ final class Scans {
 
         @Override
         public Row next() {
-            for (Source.Stored record = records.next(); record != null; record = records.next()) {
+            while (true) {
+                // A loop variable would keep a rejected document alive while the next read waits for memory.
+                Source.Stored record = records.next();
+                if (record == null) {
+                    return null;
+                }
                 context.interruption().check();
                 counters.oneDocument();
                 if (ScanFilter.accepts(filter, record.document())) {
                     return new Row(record.id(), record.document());
                 }
             }
-            return null;
         }
 
         @Override

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -332,6 +333,38 @@ class OversizedInputTest extends SmallServersFixture {
                 }
             }
             root.run("{drop: 'queued'}");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void waitingScansKeepNoRejectedDocuments(String host) throws Exception {
+        try (WireClient root = new WireClient(host, "root");
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 3; i++) {
+                root.run("{insert: 'rejected', documents: [{a: 1, s: '" + "x".repeat(LARGEST) + "'}]}");
+            }
+            BsonDocument snapshot = BsonDocument.parse("{level: 'snapshot'}")
+                    .append("atClusterTime", root.run("{count: 'rejected'}").get("operationTime"));
+            root.run("{update: 'rejected', updates: [{q: {}, u: {$inc: {a: 1}}, multi: true}]}");
+            int clients = 60;
+            CyclicBarrier connected = new CyclicBarrier(clients);
+            for (BsonDocument concern : List.of(new BsonDocument(), snapshot)) {
+                Callable<RawDocument> send = () -> {
+                    try (WireClient client = new WireClient(host, "root")) {
+                        connected.await(2, TimeUnit.MINUTES);
+                        return client.send(
+                                command("{find: 'rejected', filter: {a: 0}}").append("readConcern", concern));
+                    }
+                };
+                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(clients, send))) {
+                    assertThat(code(reply.get()))
+                            .as("%s: %s", concern, reply.get())
+                            .isZero();
+                }
+            }
+            root.run("{drop: 'rejected'}");
         }
     }
 
