@@ -47,6 +47,8 @@ public final class MemoryBudget {
         PARSED_CLUSTER("parsedClusterRequests", 60),
         /** Large documents read from storage, including the replies and proposals built from them. */
         DOCUMENTS("documents", 50),
+        /** Large documents that lock holders read while {@link #DOCUMENTS} is full. Its holders can be waiting for them. */
+        LOCK_HOLDERS("lockHolderDocuments", 25),
         /** Smaller requests, documents and replies whose own share is full. It is additional to the capacity. */
         OVERFLOW("overflow", 10),
         /** Cursor batches being built, and replies received from other processes. */

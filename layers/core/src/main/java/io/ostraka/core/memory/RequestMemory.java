@@ -4,6 +4,7 @@ import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -34,7 +35,8 @@ public final class RequestMemory implements AutoCloseable {
     private record LastRead(int size, long reservedBefore) {}
 
     private final MemoryBudget.Reservation documents;
-
+    private final MemoryBudget.Reservation lockHolderDocuments;
+    private final AtomicInteger lockSets = new AtomicInteger();
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
     private final RetainedErrors errors = new RetainedErrors();
@@ -49,7 +51,7 @@ public final class RequestMemory implements AutoCloseable {
 
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
-
+        lockHolderDocuments = budget.open(MemoryBudget.Use.LOCK_HOLDERS);
         replies = budget.open(MemoryBudget.Use.REPLIES);
         query = new QueryMemory(budget);
         this.budget = budget;
@@ -127,9 +129,30 @@ public final class RequestMemory implements AutoCloseable {
     public void reserveDocument(int bytes) {
         yieldDecodeSlot();
         lastRead = new LastRead(bytes, documents.bytes());
-        if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
+        boolean granted;
+        if (lockSets.get() > 0) {
+            granted = charge(bytes) <= lockHolderDocuments.bytes()
+                    || reserve(documents, bytes, 0)
+                    || reserve(lockHolderDocuments, bytes, WAIT_TIMEOUT_NANOS);
+        } else {
+            lockHolderDocuments.close();
+            granted = reserve(documents, bytes, WAIT_TIMEOUT_NANOS);
+        }
+        if (!granted) {
             throw exhausted("read a document", bytes);
         }
+    }
+
+    /**
+     * Keeps this request from waiting for the documents of writers that wait for its locks. Call it before locking.
+     *
+     * @return ends this state; it does not keep the request alive, so it can outlive it
+     */
+    public Runnable markLockHolder() {
+        if (lockSets.getAndIncrement() == 0) {
+            lockHolderDocuments.close(); // The request may now wait for another lock holder.
+        }
+        return lockSets::decrementAndGet;
     }
 
     /** Undoes the reservation for the document that this request has just read. The caller must not keep it. */
@@ -221,7 +244,7 @@ public final class RequestMemory implements AutoCloseable {
 
     /** Whether other requests wait for memory of a kind that this one holds. */
     public boolean isContended() {
-        return documents.isContended() || replies.isContended();
+        return documents.isContended() || lockHolderDocuments.isContended() || replies.isContended();
     }
 
     /** Creates the error for work that found no room in the budget. */
@@ -235,7 +258,7 @@ public final class RequestMemory implements AutoCloseable {
     public void close() {
         closed = true;
         documents.close();
-
+        lockHolderDocuments.close();
         replies.close();
         query.close();
         releaseSlot();

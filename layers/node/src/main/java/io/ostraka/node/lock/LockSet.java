@@ -3,6 +3,7 @@ package io.ostraka.node.lock;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -39,6 +40,7 @@ public final class LockSet implements AutoCloseable {
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
     private long collectionWaitNanos = LockTables.LONGEST_WAIT_NANOS;
+    private boolean hasDocuments;
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
@@ -191,7 +193,7 @@ public final class LockSet implements AutoCloseable {
      * @param shardKey its key where the collection has one; known to those who drain a range from before the lock is held
      */
     public void document(int collection, RecordId id, Optional<byte[]> shardKey, Operation operation) {
-        Check.that(!hasKeys, "nobody who holds a key waits for a document");
+        beforeDocumentLock();
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
         tables.exclusive().acquire(resource, this, tables.ended(), operation);
@@ -210,7 +212,7 @@ public final class LockSet implements AutoCloseable {
             Optional<byte[]> shardKey,
             CompletableFuture<Void> unless,
             Operation operation) {
-        Check.that(!hasKeys, "nobody who holds a key waits for a document");
+        beforeDocumentLock();
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
         boolean taken = tables.exclusive().acquireUnless(resource, this, tables.ended(), unless, operation);
@@ -234,7 +236,7 @@ public final class LockSet implements AutoCloseable {
 
     /** A document nobody waits for, or false at once: for background work. */
     public boolean tryDocument(int collection, RecordId id, Optional<byte[]> shardKey) {
-        Check.that(!hasKeys, "nobody who holds a key waits for a document");
+        beforeDocumentLock();
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
         boolean taken = tables.exclusive().tryAcquire(resource, this);
@@ -242,6 +244,14 @@ public final class LockSet implements AutoCloseable {
             held.add(resource);
         }
         return taken;
+    }
+
+    private void beforeDocumentLock() {
+        Check.that(!hasKeys, "nobody who holds a key waits for a document");
+        if (!hasDocuments) {
+            hasDocuments = true;
+            whenClosed(RequestMemory.current().markLockHolder());
+        }
     }
 
     /** A document held has, or will have, this shard key too. Said before ownership is looked at. */

@@ -49,6 +49,7 @@ final class LockedSession implements AutoCloseable {
                             "Timed out waiting for an earlier command of this session. Retry the command.")
                     : error;
         }
+        lock.whenClosed(operation.memory().markLockHolder());
     }
 
     /** Waits for the memory to read a prepared transaction of this size, and keeps it as long as the lock. */

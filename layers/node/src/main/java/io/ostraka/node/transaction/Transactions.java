@@ -181,6 +181,7 @@ public final class Transactions {
         transaction.changes().atStep(ParticipantOptions.step(operation));
         int changesBefore = transaction.changes().soFar().size();
         boolean continues = false;
+        Runnable unmark = operation.memory().markLockHolder();
         try {
             RawDocument reply = statement.body().get();
             operation.checkAlive();
@@ -193,6 +194,7 @@ public final class Transactions {
                     && transaction.changes().soFar().size() == changesBefore;
             throw error;
         } finally {
+            unmark.run();
             running.remove(operation.id());
             transaction.changes().effects().moveTo(operation);
             transaction.markActive(parts.clock().nanos());

@@ -36,6 +36,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -365,6 +366,43 @@ class OversizedInputTest extends SmallServersFixture {
                 }
             }
             root.run("{drop: 'rejected'}");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void lockHoldersDoNotWaitForTheMemoryOfBlockedWriters() throws Exception {
+        String increment = "{update: 'hot', updates: [{q: {_id: 1}, u: {$inc: {n: 1}}}]";
+        String session = ", lsid: {id: UUID('" + new UUID(8, 8) + "')}, txnNumber: ";
+        String transaction = session + "NumberLong(2), autocommit: false}";
+        String text = "'" + "x".repeat(2 << 20) + "'";
+        try (WireClient root = new WireClient(servers.member, "root");
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            root.run("{insert: 'hot', documents: [{_id: 1, s: " + text + "}, {_id: 2, s: " + text + "}]}");
+            // The commit reads the session record, which now holds a large image.
+            root.run("{findAndModify: 'hot', query: {_id: 2}, update: {$inc: {n: 1}}" + session + "NumberLong(1)}");
+            root.run(increment + ", startTransaction: true" + transaction);
+            Callable<BsonDocument> write = () -> {
+                try (WireClient client = new WireClient(servers.member, "root")) {
+                    return client.run(increment + "}");
+                }
+            };
+            List<Future<BsonDocument>> writes =
+                    IntStream.range(0, 20).mapToObj(_ -> threads.submit(write)).toList();
+            Awaiting.await(() -> root.run("{serverStatus: 1}")
+                            .getDocument("memoryBudget")
+                            .getDocument("documents")
+                            .getNumber("waiting")
+                            .intValue()
+                    > 0);
+            root.run("{find: 'hot', filter: {_id: 2}" + transaction);
+            // The document grows, so each writer needs more memory once it has the lock.
+            root.run("{update: 'hot', updates: [{q: {_id: 1}, u: {$set: {t: " + text + "}}}]" + transaction);
+            root.run("{commitTransaction: 1, $db: 'admin'" + transaction);
+            for (Future<BsonDocument> reply : writes) {
+                assertThat(reply.get()).containsEntry("nModified", new BsonInt32(1));
+            }
+            root.run("{drop: 'hot'}");
         }
     }
 
