@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -49,6 +50,8 @@ public final class MemoryBudget {
         DOCUMENTS("documents", 50),
         /** Large documents that lock holders read while {@link #DOCUMENTS} is full. Its holders can be waiting for them. */
         LOCK_HOLDERS("lockHolderDocuments", 25),
+        /** Large documents read under a collection lock after a long wait. Their readers can wait for {@link #LOCK_HOLDERS}. */
+        STALLED_WRITERS("stalledWriterDocuments", 10),
         /** Smaller requests, documents and replies whose own share is full. It is additional to the capacity. */
         OVERFLOW("overflow", 10),
         /** Cursor batches being built, and replies received from other processes. */
@@ -186,6 +189,12 @@ public final class MemoryBudget {
          * @return false if the timeout elapsed or the thread was interrupted
          */
         public boolean growTo(long size, Clock clock, long timeoutNanos, Runnable interruption) {
+            return growUnless(() -> false, size, clock, timeoutNanos, interruption);
+        }
+
+        /** Waits like {@link #growTo}, but returns true without growing once the polled alternative succeeds. */
+        boolean growUnless(
+                BooleanSupplier alternative, long size, Clock clock, long timeoutNanos, Runnable interruption) {
             if (tryGrowTo(size)) {
                 return true;
             }
@@ -193,6 +202,9 @@ public final class MemoryBudget {
             try {
                 while (!released.await(() -> growInTurn(size), clock, Math.min(timeoutNanos, INTERRUPT_CHECK_NANOS))) {
                     interruption.run();
+                    if (alternative.getAsBoolean()) {
+                        return true;
+                    }
                     if (clock.nanos() - start >= timeoutNanos) {
                         return false;
                     }

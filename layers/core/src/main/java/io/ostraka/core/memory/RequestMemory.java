@@ -25,6 +25,8 @@ public final class RequestMemory implements AutoCloseable {
 
     public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
 
+    private static final long STALLED_NANOS = 1_000_000_000L;
+
     private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
     private static final ScopedValue<Decoded> DECODED = ScopedValue.newInstance();
     private static final RequestMemory UNCHARGED = closedInstance();
@@ -36,6 +38,8 @@ public final class RequestMemory implements AutoCloseable {
 
     private final MemoryBudget.Reservation documents;
     private final MemoryBudget.Reservation lockHolderDocuments;
+    private final MemoryBudget.Reservation stalledDocuments;
+    private final AtomicInteger collectionLocks = new AtomicInteger();
     private final AtomicInteger lockSets = new AtomicInteger();
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
@@ -52,6 +56,7 @@ public final class RequestMemory implements AutoCloseable {
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
         lockHolderDocuments = budget.open(MemoryBudget.Use.LOCK_HOLDERS);
+        stalledDocuments = budget.open(MemoryBudget.Use.STALLED_WRITERS);
         replies = budget.open(MemoryBudget.Use.REPLIES);
         query = new QueryMemory(budget);
         this.budget = budget;
@@ -131,16 +136,45 @@ public final class RequestMemory implements AutoCloseable {
         lastRead = new LastRead(bytes, documents.bytes());
         boolean granted;
         if (lockSets.get() > 0) {
-            granted = charge(bytes) <= lockHolderDocuments.bytes()
+            granted = charge(bytes) <= Math.max(lockHolderDocuments.bytes(), stalledDocuments.bytes())
                     || reserve(documents, bytes, 0)
                     || reserve(lockHolderDocuments, bytes, WAIT_TIMEOUT_NANOS);
+        } else if (collectionLocks.get() > 0 && bytes > EXEMPT_BYTES && !closed) {
+            lockHolderDocuments.close();
+            granted = reserveUnderCollectionLock(bytes);
         } else {
             lockHolderDocuments.close();
+            stalledDocuments.close();
             granted = reserve(documents, bytes, WAIT_TIMEOUT_NANOS);
         }
         if (!granted) {
             throw exhausted("read a document", bytes);
         }
+    }
+
+    /** The holders of the usual share can be queued behind a DDL operation that waits for this request's lock. */
+    private boolean reserveUnderCollectionLock(int bytes) {
+        long start = clock.nanos();
+        boolean granted = charge(bytes) <= stalledDocuments.bytes()
+                || documents.growUnless(
+                        () -> clock.nanos() - start >= STALLED_NANOS && reserve(stalledDocuments, bytes, 0),
+                        charge(bytes),
+                        clock,
+                        WAIT_TIMEOUT_NANOS,
+                        interruption);
+        if (closed) {
+            documents.close(); // A parallel task outlived its request.
+        }
+        return granted;
+    }
+
+    /** Does for a collection lock what {@link #markLockHolder} does for document locks. */
+    public Runnable markCollectionLockHolder() {
+        if (collectionLocks.getAndIncrement() == 0 && lockSets.get() == 0) {
+            stalledDocuments.close();
+            lockHolderDocuments.close();
+        }
+        return collectionLocks::decrementAndGet;
     }
 
     /**
@@ -244,7 +278,10 @@ public final class RequestMemory implements AutoCloseable {
 
     /** Whether other requests wait for memory of a kind that this one holds. */
     public boolean isContended() {
-        return documents.isContended() || lockHolderDocuments.isContended() || replies.isContended();
+        return documents.isContended()
+                || stalledDocuments.isContended()
+                || lockHolderDocuments.isContended()
+                || replies.isContended();
     }
 
     /** Creates the error for work that found no room in the budget. */
@@ -259,6 +296,7 @@ public final class RequestMemory implements AutoCloseable {
         closed = true;
         documents.close();
         lockHolderDocuments.close();
+        stalledDocuments.close();
         replies.close();
         query.close();
         releaseSlot();

@@ -74,6 +74,25 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void lockHoldersReadWhileTheirWaitersFillTheShare() {
+        MemoryBudget heap = new MemoryBudget(64 << 20);
+        try (RequestMemory waiter = new RequestMemory(heap, Clock.SYSTEM);
+                RequestMemory collectionHolder = new RequestMemory(heap, Clock.SYSTEM);
+                RequestMemory documentHolder = new RequestMemory(heap, Clock.SYSTEM)) {
+            waiter.reserveDocument(8 << 20);
+            Runnable unlock = collectionHolder.markCollectionLockHolder();
+            collectionHolder.reserveDocument(8 << 20);
+            var _ = documentHolder.markLockHolder();
+            documentHolder.reserveDocument(8 << 20);
+            assertThat(heap.reserved(MemoryBudget.Use.STALLED_WRITERS)).isPositive();
+            unlock.run();
+            var _ = collectionHolder.markCollectionLockHolder();
+            assertThat(heap.reserved(MemoryBudget.Use.STALLED_WRITERS)).isZero();
+        }
+        assertThat(heap.reserved(MemoryBudget.Use.LOCK_HOLDERS)).isZero();
+    }
+
+    @Test
     void aDiscardedDocumentReleasesOnlyItsOwnMemory() {
         MemoryBudget heap = new MemoryBudget(256 << 20);
         try (RequestMemory scan = new RequestMemory(heap, Clock.SYSTEM)) {

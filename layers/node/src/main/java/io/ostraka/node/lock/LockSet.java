@@ -180,6 +180,7 @@ public final class LockSet implements AutoCloseable {
     }
 
     private void take(Namespace name, Function<String, SharedLock> named, boolean exclusively, Operation operation) {
+        whenClosed(operation.memory().markCollectionLockHolder());
         SharedLock lock = named.apply(name.toString());
         while (!acquire(lock, exclusively, operation)) {
             lock = named.apply(name.toString()); // it was not used, and went in this very moment
