@@ -3,6 +3,7 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -124,6 +125,8 @@ public abstract class CopyFeed {
     }
 
     private CatchUpBatch read(long after, int skip, int maxBytes) {
+        // Writers that the critical section blocks keep their memory until this read has finished.
+        Runnable unmark = RequestMemory.current().markLockHolder();
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
             return OplogBatch.read(
@@ -136,6 +139,8 @@ public abstract class CopyFeed {
                             parts,
                             (batch, entry) -> translate(view, collection, entry, batch))
                     .finish(blockedAt());
+        } finally {
+            unmark.run();
         }
     }
 
