@@ -205,7 +205,18 @@ public final class SessionWriter {
         records.forEach(record -> last.merge(record.lsid(), record, SessionWriter::united));
         List<SessionRecord> remaining = List.copyOf(last.values());
         while (!remaining.isEmpty()) {
-            remaining = mergeUnlessBusy(remaining, operation);
+            remaining = isSuperseded(remaining.getFirst())
+                    ? remaining.subList(1, remaining.size())
+                    : mergeUnlessBusy(remaining, operation);
+        }
+    }
+
+    /** Needs no lock, because a stored txnNumber never decreases. Otherwise a merge would wait for each busy session in turn. */
+    private boolean isSuperseded(SessionRecord record) {
+        try (View view = parts.views().open()) {
+            return find(view, record.lsid())
+                    .filter(stored -> stored.number() > record.number())
+                    .isPresent();
         }
     }
 

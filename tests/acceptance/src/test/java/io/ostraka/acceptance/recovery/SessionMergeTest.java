@@ -1,0 +1,57 @@
+package io.ostraka.acceptance.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.SessionRecord;
+import io.ostraka.server.process.MemberProcess.Kind;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Merges the session records that a migration or resharding receives. */
+class SessionMergeTest {
+    @Test
+    void aSupersededRecordDoesNotWaitForItsBusySession(@TempDir Path root) {
+        try (LocalMembers members = new LocalMembers()) {
+            var parts = members.replicaSet(Kind.ALONE, root, 1)
+                    .getFirst()
+                    .process()
+                    .member()
+                    .parts();
+            SessionWriter writer = new SessionWriter(parts);
+            Operation operation = Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000));
+            RawDocument busy = session(1);
+            RawDocument idle = session(2);
+            writer.merge(List.of(record(busy, 5), record(idle, 5)), operation);
+            try (LockSet locks = parts.terms().current().locks().begin()) {
+                locks.session(busy, operation);
+                writer.merge(List.of(record(busy, 4), record(idle, 6)), operation);
+            }
+            try (View view = parts.views().open()) {
+                assertThat(writer.find(view, busy).map(SessionRecord::number)).contains(5L);
+                assertThat(writer.find(view, idle).map(SessionRecord::number)).contains(6L);
+            }
+        }
+    }
+
+    private static RawDocument session(int id) {
+        return RawDocument.of(new BsonDocument("id", new BsonBinary(new UUID(0, id))));
+    }
+
+    private static SessionRecord record(RawDocument lsid, long number) {
+        return SessionRecord.fresh(lsid, number).with(Map.of(), Optional.empty(), Clock.SYSTEM.wallMillis());
+    }
+}
