@@ -153,7 +153,9 @@ final class EditBatch {
             if (!statements.stream().allMatch(each -> each.edit().frees())) {
                 parts.proposer().checkDisk();
             }
-            List<Evaluated> evaluated = speculate(term, collection, statements);
+            List<Evaluated> evaluated = speculate(term, collection, statements).stream()
+                    .takeWhile(statement -> !isBlocked(collection, statement))
+                    .toList();
             if (evaluated.stream().anyMatch(each -> excludesMigrations(collection, each))) {
                 locks.manyDocuments(collection.ident(), term.nextMany());
             }
@@ -176,6 +178,13 @@ final class EditBatch {
             operation.checkAlive();
         }
         return outcomes;
+    }
+
+    private boolean isBlocked(CollectionEntry collection, Evaluated statement) {
+        return statement.steps().stream()
+                .anyMatch(step -> step.id() != null
+                        && DocumentOwnership.isBlocked(
+                                parts, collection, step.image().shardKey()));
     }
 
     private List<Evaluated> speculate(Term term, CollectionEntry collection, List<Editor.One> statements) {

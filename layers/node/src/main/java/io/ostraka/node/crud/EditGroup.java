@@ -129,8 +129,15 @@ final class EditGroup implements WaitingEdits.Candidate {
             }
             Map<RecordId, RawDocument> inOrder = seen.size() == 1 ? seen : new TreeMap<>(seen);
             for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
-                if (!lock(each.getKey(), each.getValue())) {
+                Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, each.getValue());
+                if (isBlocked(shardKey)) {
+                    return Result.BLOCKED;
+                }
+                if (!lock(each.getKey(), shardKey)) {
                     return new Result(matched, edited.size(), false, lastBefore, lastAfter);
+                }
+                if (isBlocked(shardKey)) {
+                    return Result.BLOCKED;
                 }
             }
             View view = present.get(); // Includes writes that held these locks earlier.
@@ -165,9 +172,13 @@ final class EditGroup implements WaitingEdits.Candidate {
         }
     }
 
+    /** A critical section waits for the whole queue of a document, so blocked edits leave it without being evaluated. */
+    private boolean isBlocked(Optional<byte[]> shardKey) {
+        return !many && DocumentOwnership.isBlocked(parts, collection, shardKey);
+    }
+
     /** Locks a document. Returns false if the previous lock holder has completed this edit instead. */
-    private boolean lock(RecordId id, RawDocument document) {
-        Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, document);
+    private boolean lock(RecordId id, Optional<byte[]> shardKey) {
         locks.recordKeyPattern(collection.ident(), collection.ownership());
         int ident = collection.ident();
         if (many) {

@@ -33,6 +33,17 @@ public enum DocumentOwnership {
         return knowsKey(known, ownership) && shardKey.isPresent() && ownership.owns(shardKey.get()) ? OWNED : BLOCKED;
     }
 
+    /** Lets a writer stay out of the locks that a critical section is draining. It must still call {@link #of} under its lock. */
+    public static boolean isBlocked(WriteParts parts, CollectionEntry known, Optional<byte[]> shardKey) {
+        return shardKey.isPresent()
+                && parts.views()
+                        .catalog()
+                        .byIdent(known.ident())
+                        .flatMap(CollectionEntry::ownership)
+                        .filter(ownership -> ownership.blocks(shardKey.get()) && knowsKey(known, ownership))
+                        .isPresent();
+    }
+
     private static boolean knowsKey(CollectionEntry known, Ownership ownership) {
         return known.ownership()
                 .map(before -> before.key().equals(ownership.key()))

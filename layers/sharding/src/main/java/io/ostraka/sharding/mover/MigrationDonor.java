@@ -280,6 +280,7 @@ final class MigrationDonor {
                 if (attempts >= STEPS_BACK) {
                     parts.transactions().abortIn(ident(), range);
                 }
+                int earlierLateWrites = lateWrites;
                 if (block()) {
                     return Optional.empty();
                 }
@@ -305,6 +306,10 @@ final class MigrationDonor {
                         plan.id(),
                         plan.namespace(),
                         attempts);
+                if (lateWrites > earlierLateWrites && attempts > STEPS_BACK) {
+                    // Consecutive critical sections would starve the range's other writers until the long write ends.
+                    awaitPull(() -> false, parts.limits().blockedMillis());
+                }
             }
         } catch (CommandException e) {
             if (e.code().kind() == ErrorCode.Kind.USER) {
