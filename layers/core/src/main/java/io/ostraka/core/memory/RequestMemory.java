@@ -201,6 +201,18 @@ public final class RequestMemory implements AutoCloseable {
         }
     }
 
+    /** The bytes reserved for documents, to pass to {@link #releaseDocumentsAbove}. */
+    public long documentBytes() {
+        return documents.bytes();
+    }
+
+    /** Releases what an abandoned attempt of a write has reserved. The caller must not keep its documents. */
+    public void releaseDocumentsAbove(long bytes) {
+        documents.shrinkTo(bytes);
+        lockHolderDocuments.close();
+        stalledDocuments.close();
+    }
+
     private static long charge(int bytes) {
         return COPIES * EXEMPT_BYTES * Math.ceilDiv(bytes, EXEMPT_BYTES);
     }

@@ -123,10 +123,12 @@ public final class Editor {
             PresentView present,
             Operation operation) {
         CommandException duplicate = null;
+        long reserved = operation.memory().documentBytes();
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();
             watch.note();
+            @SuppressWarnings("UnusedVariable")
             Optional<Row> found = first(namespace, selection, present.get(), operation);
             if (found.isEmpty()) {
                 if (upsert.isEmpty()) {
@@ -155,11 +157,18 @@ public final class Editor {
                 continue;
             }
             duplicate = null;
-            Row row = found.get();
-            Map<RecordId, RawDocument> seen = Map.of(row.id(), row.document());
-            EditGroup.Result result =
-                    group(namespace, selection, edit, Optional.empty(), seen, recorded, present, operation);
+            EditGroup.Result result = group(
+                    namespace,
+                    selection,
+                    edit,
+                    Optional.empty(),
+                    Map.of(found.get().id(), found.get().document()),
+                    recorded,
+                    present,
+                    operation);
             if (result.blocked()) {
+                found = Optional.empty(); // The wait must not keep the document on the heap.
+                operation.memory().releaseDocumentsAbove(reserved);
                 recorded.session().await(watch);
             } else if (result.matched() == 1) {
                 return new EditOutcome(1, result.modified(), Optional.empty(), result.before(), result.after());

@@ -55,6 +55,7 @@ public final class SessionWriter {
     public <T> T held(Operation operation, Function<HeldSession, T> write) {
         // All waits share the first timeout.
         CatalogWatch watch = null;
+        long reserved = operation.memory().documentBytes();
         while (true) {
             operation.checkAlive();
             if (watch != null) {
@@ -63,7 +64,8 @@ public final class SessionWriter {
             try (HeldSession session = hold(operation)) {
                 return write.apply(session);
             } catch (RestartWriteException blocked) {
-                // The session has been released.
+                // Other writers can hold their sessions while they wait for this memory.
+                operation.memory().releaseDocumentsAbove(reserved);
                 watch = watch == null ? blocked.watch() : watch;
                 watch.await();
             }
