@@ -136,6 +136,17 @@ public final class OplogImages {
         }
     }
 
+    /** Whether a later entry is known to update the same large document. It reads neither the document nor the oplog. */
+    public static boolean isSuperseded(ReadView store, int collection, OplogRow entry) {
+        if (!(entry.postImage().orElse(null) instanceof PostImage.Delta)) {
+            return false;
+        }
+        byte[] record =
+                new RecordStore(collection).key(entry.header().recordId().orElseThrow());
+        byte[] usage = store.stored(Family.OPLOG, key(BY_RECORD, record));
+        return usage != null && Usage.decode(usage).lastUse() > entry.time();
+    }
+
     public static byte[] read(ReadView store, byte[] id) {
         return Objects.requireNonNull(store.stored(Family.OPLOG, key(IMAGE, id)), "the base image");
     }

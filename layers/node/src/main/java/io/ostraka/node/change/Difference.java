@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Which fields an update has changed, by their paths: {@code {s: [ set, … ], r: [ removed, … ], n: [ new among the set, … ]?}}. Their values stand in the
@@ -38,6 +39,17 @@ public final class Difference {
             builder.put(UpdatedPaths.FIELD, UpdatedPaths.between(before, after, operators));
         }
         return builder.build();
+    }
+
+    /** Whether an update with this difference can have changed one of the paths. */
+    public static boolean mayChange(RawDocument difference, List<String> paths) {
+        return difference.equals(REPLACEMENT)
+                || Stream.of("s", "r")
+                        .flatMap(list -> difference.get(list).asArray().stream())
+                        .map(changed -> changed.asString().getValue() + ".")
+                        .anyMatch(changed -> paths.stream()
+                                .map(path -> path + ".")
+                                .anyMatch(path -> path.startsWith(changed) || changed.startsWith(path)));
     }
 
     private static void put(RawBuilder builder, String name, List<String> paths) {

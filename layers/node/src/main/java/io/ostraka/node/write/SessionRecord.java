@@ -102,6 +102,11 @@ public record SessionRecord(
         return new SessionRecord(lsid, number, wallMillis, collections, parts + 1, List.of(), committed);
     }
 
+    /** Returns a record that only rejects earlier txnNumbers. */
+    public SessionRecord withoutResults() {
+        return new SessionRecord(lsid, number, wallMillis, collections, 0, List.of(), committed);
+    }
+
     /** The same with all its runs in it. */
     public SessionRecord whole(List<Run> older) {
         StatementResults all = new StatementResults();

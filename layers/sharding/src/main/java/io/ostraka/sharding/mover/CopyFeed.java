@@ -34,11 +34,11 @@ public abstract class CopyFeed {
     private final UUID uuid;
     private final SessionFeed sessions;
 
-    protected CopyFeed(MoverParts parts, Namespace namespace, UUID uuid) {
+    protected CopyFeed(MoverParts parts, Namespace namespace, UUID uuid, boolean toSelf) {
         this.parts = parts;
         this.namespace = namespace;
         this.uuid = uuid;
-        sessions = new SessionFeed(parts, uuid);
+        sessions = new SessionFeed(parts, uuid, toSelf);
     }
 
     /** Collects one batch of a clone. */

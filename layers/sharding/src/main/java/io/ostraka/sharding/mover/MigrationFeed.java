@@ -10,7 +10,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Difference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
@@ -41,7 +43,7 @@ final class MigrationFeed extends CopyFeed {
     private final MigrationDonor donation;
 
     MigrationFeed(MoverParts parts, MigrationDonor donation) {
-        super(parts, donation.plan().namespace(), donation.plan().uuid());
+        super(parts, donation.plan().namespace(), donation.plan().uuid(), false);
         this.parts = parts;
         this.donation = donation;
     }
@@ -152,12 +154,23 @@ final class MigrationFeed extends CopyFeed {
         OplogRow.Header header = row.header();
 
         KeyRange range = donation.range();
-        Optional<byte[]> is = row.after().map(key::keyOfStored);
-        boolean isIn = is.map(range::contains).orElse(false);
+
         boolean isNew = header.kind() == OplogRow.Kind.INSERT;
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
         Optional<byte[]> was = header.documentKey().flatMap(key::keyOfFind);
         boolean wasIn = !isNew && was.map(range::contains).orElse(true);
+        if (OplogImages.isSuperseded(view.store(), collection.ident(), row)
+                && header.update()
+                        .filter(update -> !Difference.mayChange(update, key.fields()))
+                        .isPresent()) {
+            if (wasIn) {
+                batch.addSession(header);
+            }
+            return;
+        }
+        Optional<RawDocument> written = row.after();
+        Optional<byte[]> is = written.map(key::keyOfStored);
+        boolean isIn = is.map(range::contains).orElse(false);
         // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.
         if (isIn || wasIn || isNew) {
             batch.addSession(header);
@@ -167,7 +180,7 @@ final class MigrationFeed extends CopyFeed {
         }
         boolean stays = isNew || isIn && was.isPresent() && Arrays.equals(was.get(), is.get());
         if (stays) {
-            batch.putWritten(header, row.after().orElseThrow());
+            batch.putWritten(header, written.orElseThrow());
         } else {
             BsonValue id = header.documentKey().orElseThrow().get("_id");
             batch.delete(id);

@@ -128,7 +128,7 @@ public final class OplogBatch {
 
     /** Adds the session record if the entry belongs to a retryable write. */
     public void addSession(OplogRow.Header header) {
-        header.statement().ifPresent(statement -> sessions.add(statement.lsid()));
+        header.statement().ifPresent(sessions::add);
     }
 
     CatchUpBatch finish(long blockedAt) {

@@ -3,6 +3,7 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
@@ -26,7 +27,11 @@ public final class SessionFeed {
     private final MoverParts parts;
     private final UUID collection;
 
-    public SessionFeed(MoverParts parts, UUID collection) {
+    private final boolean toSelf;
+
+    /** A shard that copies to itself has the results already, and only adds the copy to each record's collections. */
+    public SessionFeed(MoverParts parts, UUID collection, boolean toSelf) {
+        this.toSelf = toSelf;
         this.parts = parts;
         this.collection = collection;
     }
@@ -49,7 +54,7 @@ public final class SessionFeed {
                         last = Optional.of(RecordStore.recordId(rows.key()));
                         SessionRecord record = SessionRecord.of(RawDocument.of(rows.value()));
                         if (record.collections().contains(collection)) {
-                            RawDocument raw = whole(record);
+                            RawDocument raw = encode(record);
                             records.add(raw);
                             bytes += raw.size();
                         }
@@ -61,31 +66,42 @@ public final class SessionFeed {
         return new SessionBatch(records, last.map(id -> new BsonBinary(id.toByteArray())), !on);
     }
 
-    private RawDocument whole(SessionRecord record) {
-        return new SessionWriter(parts.writes()).whole(record).toRaw();
+    private RawDocument encode(SessionRecord record) {
+        return (toSelf ? record.withoutResults() : new SessionWriter(parts.writes()).whole(record)).toRaw();
     }
 
     /** Those of the statements that made some rows, each once. One thread. */
     public final class OfRows {
         private final View view;
         private final Map<RawDocument, RawDocument> sessions = new HashMap<>();
+
+        /** The txnNumber of each record that lacks its results. */
+        private final Map<RawDocument, Long> withoutResults = new HashMap<>();
+
         private int bytes;
 
         public OfRows(View view) {
             this.view = view;
         }
 
-        /** As it is now, which may be later than the row: a record only grows until its session goes on to another number. */
-        public void add(RawDocument lsid) {
-            if (!sessions.containsKey(lsid)) {
-                new SessionWriter(parts.writes())
-                        .find(view, lsid)
-                        .map(SessionFeed.this::whole)
-                        .ifPresent(raw -> {
-                            sessions.put(lsid, raw);
-                            bytes += raw.size();
-                        });
+        /**
+         * Adds the session's current record. If that has a later txnNumber, its results are left to the entries of that number,
+         * because they can hold large documents.
+         */
+        public void add(OplogRow.Statement statement) {
+            RawDocument lsid = statement.lsid();
+            if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
+                return;
             }
+            new SessionWriter(parts.writes()).find(view, lsid).ifPresent(record -> {
+                boolean later = record.number() > statement.txnNumber();
+                if (later) {
+                    withoutResults.put(lsid, record.number());
+                }
+                RawDocument raw = later ? record.withoutResults().toRaw() : encode(record);
+                sessions.put(lsid, raw);
+                bytes += raw.size();
+            });
         }
 
         public int bytes() {

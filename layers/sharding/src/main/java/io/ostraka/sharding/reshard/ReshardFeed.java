@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
@@ -41,8 +42,8 @@ final class ReshardFeed extends CopyFeed {
     private final ShardId recipient;
     private final KeyRanges ranges;
 
-    ReshardFeed(MoverParts parts, DonorOperation donor, ShardId recipient) {
-        super(parts, donor.plan().namespace(), donor.plan().uuid());
+    ReshardFeed(MoverParts parts, DonorOperation donor, ShardId recipient, ShardId self) {
+        super(parts, donor.plan().namespace(), donor.plan().uuid(), recipient.equals(self));
         this.parts = parts;
         this.donor = donor;
         this.recipient = recipient;
@@ -113,6 +114,10 @@ final class ReshardFeed extends CopyFeed {
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
     @Override
     protected void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
+        batch.addSession(entry.header());
+        if (OplogImages.isSuperseded(view.store(), collection.ident(), entry)) {
+            return;
+        }
         BsonValue id = entry.header().documentKey().orElseThrow().get("_id");
         // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
         List<Lookup.Found> current = Lookup.isUnique(collection)
@@ -121,7 +126,7 @@ final class ReshardFeed extends CopyFeed {
         if (current.size() > 1) {
             throw RecipientOperation.sameId(donor.plan().namespace(), id);
         }
-        batch.addSession(entry.header());
+
         Optional<RawDocument> written = entry.after().filter(this::isForRecipient);
         if (written.isPresent()) {
             batch.putWritten(entry.header(), written.get());

@@ -54,8 +54,10 @@ final class ReshardStream extends CopyStream {
     private final Owner owner;
     private final ReshardWriter writer;
     private final CopyCounts counts = new CopyCounts();
+    private final CatchUpPace pace = new CatchUpPace();
     private volatile CopyPosition position;
     private volatile boolean caughtUp;
+    private long requestedSeconds;
     private long acknowledged;
     private Deadline nextAcknowledgment;
 
@@ -108,7 +110,7 @@ final class ReshardStream extends CopyStream {
         return isCloned() && position.upTo() >= time;
     }
 
-    /** Whether the last batch reached the end of the donor's oplog. */
+    /** Whether the last batch reached the end of the donor's oplog, or the stream stays close to it. */
     boolean isCaughtUp() {
         return caughtUp;
     }
@@ -140,6 +142,9 @@ final class ReshardStream extends CopyStream {
 
     @Override
     protected BsonDocument catchUpRequest(CopyPosition from) {
+        requestedSeconds = Math.max(
+                parts.clock().wallMillis() / 1000,
+                CatchUpPace.seconds(parts.views().time()));
         return new ReshardRowsRequest(plan.id(), self, from.upTo(), from.skip(), acknowledged).toBson();
     }
 
@@ -166,7 +171,7 @@ final class ReshardStream extends CopyStream {
             acknowledged = next.upTo();
             nextAcknowledgment = Deadline.in(parts.clock(), ACKNOWLEDGE_MILLIS);
         }
-        caughtUp = !batch.more();
+        caughtUp = pace.afterBatch(batch.upTo(), batch.more(), requestedSeconds);
         position = next;
         owner.advanced(List.of());
     }

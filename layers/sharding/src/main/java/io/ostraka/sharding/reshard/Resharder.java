@@ -113,10 +113,10 @@ public final class Resharder implements AutoCloseable {
                                 .run(operation)
                                 .toBson()),
                 CommandSpec.internal(TrialBatchRequest.NAME, CommandRequirements.Kind.CONTROL, TrialBatchRequest::parse)
-                        .handleRaw(
-                                (request, _) -> new ReshardFeed(parts, new DonorOperation(request.plan()), request.to())
-                                        .documents(request.after())
-                                        .toRaw()),
+                        .handleRaw((request, _) -> new ReshardFeed(
+                                        parts, new DonorOperation(request.plan()), request.to(), recipient.self())
+                                .documents(request.after())
+                                .toRaw()),
                 step(
                         ReshardReceiveRequest.NAME,
                         ReshardReceiveRequest::parse,
@@ -234,7 +234,7 @@ public final class Resharder implements AutoCloseable {
     }
 
     private ReshardFeed reader(UUID plan, ShardId to) {
-        return new ReshardFeed(parts, donor.donated(plan), to);
+        return new ReshardFeed(parts, donor.donated(plan), to, recipient.self());
     }
 
     private BsonDocument forget(ReshardForgetRequest request, Operation operation) {
