@@ -16,6 +16,7 @@ import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
@@ -154,7 +155,14 @@ final class EchoServer implements AutoCloseable {
                 Admission.standard(),
                 new Sessions(10, Clock.SYSTEM));
         server = new WireServer(new WireServer.Parts(
-                dispatcher::run, operations, cursors, Optional.of(KEY), Clock.SYSTEM, Ids.system(), limits));
+                dispatcher::run,
+                operations,
+                cursors,
+                Optional.of(KEY),
+                Clock.SYSTEM,
+                Ids.system(),
+                limits,
+                SpillSpace.NONE));
         Acceptor socket = sockets.listen("127.0.0.1", 0);
         port = socket.port();
         server.serve(socket);

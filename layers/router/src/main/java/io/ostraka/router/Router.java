@@ -18,6 +18,7 @@ import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
@@ -27,7 +28,6 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.router.cluster.ClusterCommands;
 import io.ostraka.router.cluster.ClusterConcerns;
 import io.ostraka.router.command.AnalyzerOnCluster;
@@ -208,7 +208,8 @@ public final class Router implements AutoCloseable {
                 Optional.of(parts.key()),
                 parts.clock(),
                 parts.ids(),
-                parts.serverLimits()));
+                parts.serverLimits(),
+                parts.spill()));
         server.everySecond(ends::expire);
         server.everySecond(analyzer::flush);
         server.everySecond(concerns::refreshIfExpired);

@@ -14,6 +14,7 @@ import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Chunk;
@@ -27,7 +28,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.common.ProcessHooks;
@@ -145,7 +145,8 @@ final class FakeCluster implements AutoCloseable {
                 Optional.of(KEY),
                 Clock.SYSTEM,
                 Ids.system(),
-                ServerLimits.DEFAULT));
+                ServerLimits.DEFAULT,
+                SpillSpace.NONE));
         server.serve(network.listen(address));
         servers.add(server);
     }

@@ -230,7 +230,8 @@ final class Foundation implements AutoCloseable {
                 Optional.of(settings.key()),
                 settings.clock(),
                 settings.ids(),
-                settings.limits().server()));
+                settings.limits().server(),
+                member.parts().spill()));
         server.everySecond(sessionEnds::expire);
         server.everySecond(analyzer::flush);
         ports.serve(server::serve);

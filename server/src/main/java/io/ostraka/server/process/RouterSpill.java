@@ -1,7 +1,7 @@
 package io.ostraka.server.process;
 
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.node.member.FolderSpill;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.storage.directory.SpillFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

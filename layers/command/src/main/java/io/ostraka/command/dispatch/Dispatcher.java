@@ -228,7 +228,7 @@ public final class Dispatcher {
         long bytes = RequestSize.of(command.map(Command::name).orElse(""), message);
         QueryMemory memory = QueryMemory.current();
         if (access.awaitsLogin(client)) {
-            memory.reserveParsed(MemoryBudget.Use.UNAUTHENTICATED, bytes, clock, 0);
+            memory.reserveParsed(MemoryBudget.Use.UNAUTHENTICATED, bytes, () -> false, clock, 0);
             return;
         }
         RawCursor limit = message.body().find("maxTimeMS");
@@ -240,6 +240,7 @@ public final class Dispatcher {
             memory.reserveParsed(
                     client.ofCluster() ? MemoryBudget.Use.PARSED_CLUSTER : MemoryBudget.Use.PARSED,
                     bytes,
+                    message::isInTransaction,
                     clock,
                     Math.min(deadline.nanosLeft(), RequestMemory.WAIT_TIMEOUT_NANOS));
         } catch (CommandException e) {

@@ -9,6 +9,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts for the heap held by work in progress. Each {@link Use} has a share of the budget, and all uses together stay
@@ -26,6 +27,8 @@ public final class MemoryBudget {
 
     private static final long SMALL_BYTES = 256 << 10;
     private static final long INTERRUPT_CHECK_NANOS = 50_000_000;
+
+    private static final long STALLED_NANOS = 2_000_000_000;
 
     /** A reservation takes at most this fraction of the free overflow, which always leaves room for smaller ones. */
     private static final int OVERFLOW_DIVISOR = 4;
@@ -54,6 +57,8 @@ public final class MemoryBudget {
         STALLED_WRITERS("stalledWriterDocuments", 10),
         /** Smaller requests, documents and replies whose own share is full. It is additional to the capacity. */
         OVERFLOW("overflow", 10),
+        /** Waiting requests, while the server checks whether they belong to a transaction. It is additional to the capacity. */
+        READ_AHEAD("readAheadRequests", 10),
         /** Cursor batches being built, and replies received from other processes. */
         REPLIES("replies", 50),
         /** Large documents decoded into objects while an update is evaluated. */
@@ -87,6 +92,10 @@ public final class MemoryBudget {
         final SequencedSet<Reservation> holders = new LinkedHashSet<>();
         final SequencedSet<Reservation> waiters = new LinkedHashSet<>();
         long bytes;
+
+        /** The one holder that has bypassed the queue and the limit. */
+        @Nullable
+        Reservation bypassing;
     }
 
     private final long capacity;
@@ -140,6 +149,9 @@ public final class MemoryBudget {
 
         /** The share that holds the bytes: that of {@link #use}, or the overflow. */
         private Use charged;
+
+        /** When a waiter first found this reservation to be the oldest of its share, or 0. */
+        private long blockingSince;
 
         private Reservation(Use use) {
             this.use = use;
@@ -221,6 +233,36 @@ public final class MemoryBudget {
             }
         }
 
+        /** Whether the oldest holder of this share has kept others waiting for two seconds. Waiters poll this. */
+        public boolean isStalled(Clock clock) {
+            long now = clock.nanos();
+            synchronized (MemoryBudget.this) {
+                if (share(use).holders.isEmpty()) {
+                    return false;
+                }
+                Reservation oldest = share(use).holders.getFirst();
+                if (oldest.blockingSince == 0) {
+                    oldest.blockingSince = now | 1;
+                }
+                return now - oldest.blockingSince >= STALLED_NANOS;
+            }
+        }
+
+        /**
+         * Grows past the queue and the limit of the share, for work that its holders may be waiting for. One reservation of each
+         * share can do so at a time, up to a quarter beyond the capacity.
+         */
+        public boolean tryBypass(long size) {
+            synchronized (MemoryBudget.this) {
+                boolean granted = share(use).bypassing == null && total + size <= capacity + capacity / 4;
+                if (granted) {
+                    resize(Math.max(size, bytes));
+                    share(use).bypassing = this;
+                }
+                return granted;
+            }
+        }
+
         private boolean growInTurn(long size) {
             synchronized (MemoryBudget.this) {
                 Share share = share(use);
@@ -266,10 +308,14 @@ public final class MemoryBudget {
             }
             Share share = share(target);
             share.bytes += size - bytes;
-            total += target == Use.OVERFLOW ? 0 : size - bytes;
+            total += target == Use.OVERFLOW || target == Use.READ_AHEAD ? 0 : size - bytes;
             bytes = size;
             if (size == 0) {
                 share.holders.remove(this);
+                blockingSince = 0;
+                if (equals(share.bypassing)) {
+                    share.bypassing = null;
+                }
             } else {
                 share.holders.add(this);
             }

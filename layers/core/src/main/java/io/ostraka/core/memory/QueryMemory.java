@@ -2,6 +2,7 @@ package io.ostraka.core.memory;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +62,13 @@ public final class QueryMemory implements AutoCloseable {
         }
     }
 
-    /** Waits for room to parse the request. Throws ExceededMemoryLimit at once if it could never fit. */
-    public void reserveParsed(MemoryBudget.Use use, long bytes, Clock clock, long timeoutNanos) {
+    /**
+     * Waits for room to parse the request. Throws ExceededMemoryLimit at once if it could never fit.
+     *
+     * @param inTransaction whether the holders of a stalled share may be waiting for this request
+     */
+    public void reserveParsed(
+            MemoryBudget.Use use, long bytes, BooleanSupplier inTransaction, Clock clock, long timeoutNanos) {
         if (bytes > budget.limit(use)) {
             throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                     "Parsing the request needs about %d bytes, but the limit is %d. Split the request, or give the server a larger heap.",
@@ -73,15 +79,31 @@ public final class QueryMemory implements AutoCloseable {
         }
         parsedBytes = bytes;
         if (bytes > (use == MemoryBudget.Use.UNAUTHENTICATED ? HANDSHAKE_BYTES : STEP_BYTES)
-                && !awaitAdmission(requestReservation(use), bytes, clock, timeoutNanos)) {
+                && !awaitAdmission(
+                        requestReservation(use),
+                        bytes,
+                        () -> inTransaction.getAsBoolean()
+                                && requestReservation(use).tryBypass(bytes),
+                        clock,
+                        timeoutNanos)) {
             throw RequestMemory.exhausted("build a parsed request", bytes);
         }
     }
 
-    /** Waits for memory that the request needs before its operation starts. Returns false after the timeout. */
-    public boolean awaitAdmission(MemoryBudget.Reservation reservation, long bytes, Clock clock, long timeoutNanos) {
+    /**
+     * Waits for memory that the request needs before its operation starts. Returns false after the timeout.
+     *
+     * @param whenStalled polled while the share is stalled; returns true to end the wait
+     */
+    public boolean awaitAdmission(
+            MemoryBudget.Reservation reservation,
+            long bytes,
+            BooleanSupplier whenStalled,
+            Clock clock,
+            long timeoutNanos) {
         long start = clock.nanos();
-        boolean granted = reservation.growTo(bytes, clock, timeoutNanos, () -> {});
+        boolean granted = reservation.growUnless(
+                () -> reservation.isStalled(clock) && whenStalled.getAsBoolean(), bytes, clock, timeoutNanos, () -> {});
         synchronized (this) {
             admissionNanos += clock.nanos() - start;
         }

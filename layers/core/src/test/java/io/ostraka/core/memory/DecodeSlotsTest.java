@@ -49,7 +49,7 @@ class DecodeSlotsTest {
 
     private RequestMemory request() {
         RequestMemory memory = new RequestMemory(budget, clock);
-        memory.query().reserveParsed(MemoryBudget.Use.PARSED, 1, clock, 0);
+        memory.query().reserveParsed(MemoryBudget.Use.PARSED, 1, () -> false, clock, 0);
         return memory;
     }
 

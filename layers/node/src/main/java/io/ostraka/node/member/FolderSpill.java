@@ -3,7 +3,7 @@ package io.ostraka.node.member;
 import static io.ostraka.core.error.ErrorCode.OUT_OF_DISK_SPACE;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.query.run.SpillSpace;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.storage.directory.SpillFolder;
 
 /** Lets queries spill into a folder of temporary files: a member's, or a router's. */

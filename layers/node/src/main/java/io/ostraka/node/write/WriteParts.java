@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
@@ -10,7 +11,6 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
-import io.ostraka.query.run.SpillSpace;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntSupplier;

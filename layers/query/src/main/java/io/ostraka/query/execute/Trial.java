@@ -1,9 +1,9 @@
 package io.ostraka.query.execute;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

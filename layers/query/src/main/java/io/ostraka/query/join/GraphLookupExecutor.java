@@ -5,12 +5,12 @@ import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DIS
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;

@@ -1,9 +1,9 @@
 package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;

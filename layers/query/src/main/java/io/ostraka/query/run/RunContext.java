@@ -1,5 +1,6 @@
 package io.ostraka.query.run;
 
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.collation.Collation;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ostraka.query.sort;
 
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

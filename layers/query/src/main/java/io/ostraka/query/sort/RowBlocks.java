@@ -1,7 +1,7 @@
 package io.ostraka.query.sort;
 
 import io.ostraka.core.bson.Bytes;
-import io.ostraka.query.run.SpillSpace;
+import io.ostraka.core.memory.SpillSpace;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

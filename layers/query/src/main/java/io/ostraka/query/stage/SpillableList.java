@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.sort.SpillForm;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;

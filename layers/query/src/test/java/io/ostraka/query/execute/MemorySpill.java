@@ -1,6 +1,6 @@
 package io.ostraka.query.execute;
 
-import io.ostraka.query.run.SpillSpace;
+import io.ostraka.core.memory.SpillSpace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -35,4 +35,9 @@ public record Message(
     public boolean has(int flag) {
         return (flags & flag) != 0;
     }
+
+    /** Whether this request is a statement of a transaction. Its fields may not have been validated yet. */
+    public boolean isInTransaction() {
+        return body.find("autocommit") != null;
+    }
 }

@@ -16,11 +16,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads one request within the memory budget, and holds its reservations until the reply has been sent. */
+/**
+ * Reads one request within the memory budget, and holds its reservations until the reply has been sent.
+ *
+ * <p>Writers that wait for a transaction can fill the share that its next statement needs. Only a whole message shows whether it is
+ * such a statement, so requests that wait for a stalled share are read ahead. Statements bypass the share; the rest wait on disk.
+ */
 @NullMarked
 final class IncomingRequest implements AutoCloseable {
     private static final int OP_CODE_OFFSET = 12;
@@ -36,6 +42,7 @@ final class IncomingRequest implements AutoCloseable {
 
     private final MemoryBudget.Use use;
     private final MemoryBudget.Reservation reservation;
+    private final MemoryBudget.Reservation readAhead = MemoryBudget.HEAP.open(MemoryBudget.Use.READ_AHEAD);
     private final RequestMemory memory;
     private final WireServer server;
     private final long timeoutNanos;
@@ -66,8 +73,25 @@ final class IncomingRequest implements AutoCloseable {
             throw FrameException.tooLargeBeforeAuthentication(size(frame), maxBytes);
         }
         server.counters().received(frame.length);
-        boolean admitted = !rejected && (!isCompressed(frame) || admit(frame));
+        boolean admitted = !rejected && (!isCompressed(frame) || readAhead.bytes() > 0 || admit(frame));
         admittedNanos = 0;
+        if (readAhead.bytes() > 0) {
+            long bytes = RequestMemory.COPIES * size(frame);
+            boolean inTransaction = isInTransaction(frame);
+            BooleanSupplier bypass = () -> inTransaction && reservation.tryBypass(bytes);
+            admitted = bypass.getAsBoolean();
+            if (!admitted && timeoutNanos > 0) {
+                try (ParkedFrame parked = new ParkedFrame(frame, server.spill())) {
+                    frame = Arrays.copyOf(frame, COMMAND_NAME_OFFSET); // Enough to reject the request.
+                    if (parked.isOnDisk()) {
+                        readAhead.close();
+                    }
+                    admitted = await(bytes, bypass);
+                    frame = admitted ? parked.read() : frame;
+                }
+            }
+            readAhead.close();
+        }
         if (admitted) {
             return Optional.of(FrameDecoder.decode(frame));
         }
@@ -86,11 +110,23 @@ final class IncomingRequest implements AutoCloseable {
         int size = size(start);
         if (size > (use == MemoryBudget.Use.UNAUTHENTICATED ? FrameBounds.HANDSHAKE_BYTES : RequestMemory.EXEMPT_BYTES)
                 && !isReplication(start)) {
-            rejected = !memory.query()
-                    .awaitAdmission(reservation, RequestMemory.COPIES * size, server.clock(), timeoutNanos);
+            rejected = !await(RequestMemory.COPIES * size, () -> tryReadAhead(isCompressed(start) ? 2L * size : size));
             admittedNanos = rejected ? 0 : server.nanos() | 1;
         }
         return !rejected;
+    }
+
+    private boolean await(long bytes, BooleanSupplier whenStalled) {
+        long left = Math.max(0, timeoutNanos - memory.query().admissionNanos());
+        return memory.query().awaitAdmission(reservation, bytes, whenStalled, server.clock(), left);
+    }
+
+    private boolean tryReadAhead(long bytes) {
+        return use != MemoryBudget.Use.UNAUTHENTICATED && (readAhead.tryGrowTo(bytes) || readAhead.tryBypass(bytes));
+    }
+
+    private static boolean isInTransaction(byte[] frame) throws IOException {
+        return FrameDecoder.decode(frame) instanceof Incoming.Msg(var message, var _) && message.isInTransaction();
     }
 
     /** Writes hold memory until they have replicated. Raft limits itself to one message per member. */
@@ -118,12 +154,15 @@ final class IncomingRequest implements AutoCloseable {
     boolean stallsOthers(TransferWatch watch, long sendingSinceNanos) {
         long since = admittedNanos != 0 ? admittedNanos : sendingSinceNanos;
         return watch.stalledNanos(since, server.nanos()) > STALLED_NANOS
-                && (reservation.isContended() || memory.isContended());
+                && (reservation.isContended()
+                        || memory.isContended()
+                        || (readAhead.bytes() > 0 && MemoryBudget.HEAP.waiting(use) > 0));
     }
 
     @Override
     public void close() {
         memory.close();
+        readAhead.close();
         reservation.close();
     }
 }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -47,7 +48,8 @@ public final class WireServer implements AutoCloseable {
             Optional<ClusterKey> clusterKey,
             Clock clock,
             Ids ids,
-            ServerLimits limits) {}
+            ServerLimits limits,
+            SpillSpace spill) {}
 
     /** How long requests that were ended by the end of the server may take to say so. */
     private static final long ANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -116,6 +118,10 @@ public final class WireServer implements AutoCloseable {
 
     boolean requiresAuthentication() {
         return parts.clusterKey().filter(ClusterKey::isEnforced).isPresent();
+    }
+
+    SpillSpace spill() {
+        return parts.spill();
     }
 
     Clock clock() {

@@ -327,11 +327,7 @@ class OversizedInputTest extends SmallServersFixture {
                                 + (stages.contains("$sort") ? ", collation: {locale: 'en'}}" : "}")));
                     }
                 };
-                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(6, send))) {
-                    assertThat(code(reply.get()))
-                            .as("%s: %s", stages, reply.get())
-                            .isZero();
-                }
+                assertAllSucceed(stages, threads.invokeAll(Collections.nCopies(6, send)));
             }
             root.run("{drop: 'queued'}");
         }
@@ -359,13 +355,60 @@ class OversizedInputTest extends SmallServersFixture {
                                 command("{find: 'rejected', filter: {a: 0}}").append("readConcern", concern));
                     }
                 };
-                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(clients, send))) {
-                    assertThat(code(reply.get()))
-                            .as("%s: %s", concern, reply.get())
-                            .isZero();
-                }
+                assertAllSucceed(concern, threads.invokeAll(Collections.nCopies(clients, send)));
             }
             root.run("{drop: 'rejected'}");
+        }
+    }
+
+    private static void assertAllSucceed(Object description, List<Future<RawDocument>> replies) throws Exception {
+        for (Future<RawDocument> reply : replies) {
+            assertThat(code(reply.get())).as("%s: %s", description, reply.get()).isZero();
+        }
+    }
+
+    private static List<Future<BsonDocument>> startWriters(
+            ExecutorService threads, String host, int count, String command) {
+        Callable<BsonDocument> write = () -> {
+            try (WireClient client = new WireClient(host, "root")) {
+                return client.run(command);
+            }
+        };
+        return IntStream.range(0, count).mapToObj(_ -> threads.submit(write)).toList();
+    }
+
+    private static int waitingFor(String share, WireClient client) {
+        return client.run("{serverStatus: 1}")
+                .getDocument("memoryBudget")
+                .getDocument(share)
+                .getNumber("waiting")
+                .intValue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void aTransactionBypassesTheRequestsThatWaitForIt(String host) throws Exception {
+        String update = "{update: 'held', updates: [{q: {_id: 1}, u: {$inc: {n: 1}, $set: {s: '" + "x".repeat(2 << 20)
+                + "'}}}]";
+        String transaction = ", lsid: {id: UUID('" + new UUID(9, host.hashCode())
+                + "')}, txnNumber: NumberLong(1), autocommit: false}";
+        try (WireClient root = new WireClient(host, "root");
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            root.run("{insert: 'held', documents: [{_id: 1}]}");
+            root.run(update + ", startTransaction: true" + transaction);
+            List<Future<BsonDocument>> writes = startWriters(threads, host, 40, update + "}");
+            Awaiting.await(() -> waitingFor("clientRequests", root) > 30);
+            root.run(update + transaction);
+            root.run("{commitTransaction: 1, $db: 'admin'" + transaction);
+            for (Future<BsonDocument> reply : writes) {
+                assertThat(reply.get()).containsEntry("nModified", new BsonInt32(1));
+            }
+            assertThat(root.run("{count: 'held', query: {n: 42}}")
+                            .getNumber("n")
+                            .intValue())
+                    .isOne();
+            root.run("{drop: 'held'}");
         }
     }
 
@@ -382,19 +425,8 @@ class OversizedInputTest extends SmallServersFixture {
             // The commit reads the session record, which now holds a large image.
             root.run("{findAndModify: 'hot', query: {_id: 2}, update: {$inc: {n: 1}}" + session + "NumberLong(1)}");
             root.run(increment + ", startTransaction: true" + transaction);
-            Callable<BsonDocument> write = () -> {
-                try (WireClient client = new WireClient(servers.member, "root")) {
-                    return client.run(increment + "}");
-                }
-            };
-            List<Future<BsonDocument>> writes =
-                    IntStream.range(0, 20).mapToObj(_ -> threads.submit(write)).toList();
-            Awaiting.await(() -> root.run("{serverStatus: 1}")
-                            .getDocument("memoryBudget")
-                            .getDocument("documents")
-                            .getNumber("waiting")
-                            .intValue()
-                    > 0);
+            List<Future<BsonDocument>> writes = startWriters(threads, servers.member, 20, increment + "}");
+            Awaiting.await(() -> waitingFor("documents", root) > 0);
             root.run("{find: 'hot', filter: {_id: 2}" + transaction);
             // The document grows, so each writer needs more memory once it has the lock.
             root.run("{update: 'hot', updates: [{q: {_id: 1}, u: {$set: {t: " + text + "}}}]" + transaction);

@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -63,7 +64,8 @@ final class TransportServer implements AutoCloseable {
                 Optional.of(security.key().orElse(ClusterKey.OPEN)),
                 clock,
                 Ids.system(),
-                limits));
+                limits,
+                SpillSpace.NONE));
         Acceptor acceptor = new Sockets(FrameBounds.DEFAULT, clock, security.tls()).listen("127.0.0.1", 0);
         port = acceptor.port();
         server.serve(acceptor);

@@ -1,9 +1,13 @@
-package io.ostraka.query.run;
+package io.ostraka.core.memory;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a query puts what memory does not hold: runs of rows that are written once and read once, and rows that are read in
  * any order. Members and routers bring it. Safe for many threads.
  */
+@NullMarked
 public interface SpillSpace {
     /** There is none: what does not fit into memory ends with 292. */
     SpillSpace NONE = new SpillSpace() {
@@ -70,7 +74,7 @@ public interface SpillSpace {
     /** A run that is read. One thread at a time. */
     interface Run extends AutoCloseable {
         /** The next row, or null at the end. */
-        byte[] next();
+        byte @Nullable [] next();
 
         /** Gives its space back. */
         @Override
