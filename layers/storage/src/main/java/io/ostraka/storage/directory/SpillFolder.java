@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The temporary files of running queries, below the data folder: emptied when it is opened and when it is closed, and never
@@ -263,17 +264,21 @@ public final class SpillFolder implements AutoCloseable {
     public final class Reader implements AutoCloseable {
         private final Path file;
         private final long size;
-        private final DataInputStream in;
 
-        private Reader(Path file, long size) throws IOException {
+        /** Opened by the first read: every connection can have a waiting file, and the store fails without free descriptors. */
+        private @Nullable DataInputStream in;
+
+        private Reader(Path file, long size) {
             this.file = file;
             this.size = size;
-            this.in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
         }
 
         /** The next row, or nothing at the end. */
         public Optional<byte[]> next() {
             try {
+                if (in == null) {
+                    in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+                }
                 byte[] row = new byte[in.readInt()];
                 in.readFully(row);
                 return Optional.of(row);

@@ -2,13 +2,18 @@ package io.ostraka.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SpillFolderTest {
@@ -17,6 +22,21 @@ class SpillFolderTest {
 
     private Path spill() {
         return data.resolve("spill");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void unreadFilesHoldNoDescriptors() {
+        var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        try (SpillFolder folder = SpillFolder.open(data, 1_000)) {
+            long before = system.getOpenFileDescriptorCount();
+            List<SpillFolder.Reader> readers =
+                    Stream.generate(() -> folder.begin().end()).limit(1_000).toList();
+            long opened = system.getOpenFileDescriptorCount() - before;
+            readers.forEach(SpillFolder.Reader::close);
+            assertThat(opened).isLessThan(500); // Other threads can open files too.
+            assertThat(spill()).isEmptyDirectory();
+        }
     }
 
     @Test
