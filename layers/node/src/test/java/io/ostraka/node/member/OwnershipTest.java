@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -19,13 +21,17 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.crud.Editor;
+import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -44,7 +50,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
@@ -54,6 +62,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard's part of a collection: what is not owned neither counts nor stands in the way, and ranges are handed over. */
 @Timeout(60)
@@ -302,6 +312,77 @@ class OwnershipTest {
         assertThat(update.get(30, TimeUnit.SECONDS)).isEqualTo(1);
     }
 
+    @Test
+    void aBlockedBatchStaysOutOfTheDocumentLock() {
+        test.insert(USERS, "{_id: 1, x: 5}");
+        change(had -> had.block(range(0, 10)), DocumentSum.NONE);
+        Operation operation = test.operation();
+        Editor.One delete = new Editor.One(selection("{_id: 1}", operation), _ -> Optional.empty(), Optional.empty());
+        try (LockSet _ = lockOnlyDocument()) {
+            assertThat(test.member().editor().together(USERS, List.of(delete), StatementRecorder.NOT, operation))
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBlockedWriterHoldsNeitherALockNorDocumentMemory(boolean retryable) throws Exception {
+        test.insert(USERS, "{_id: 1, x: 5, text: '" + "x".repeat(200_000) + "'}");
+        test.member().sessions().prepare(test.operation());
+        change(had -> had.block(range(0, 10)), DocumentSum.NONE);
+        try (RequestMemory memory = new RequestMemory(new MemoryBudget(64 << 20), Clock.SYSTEM)) {
+            Operation operation = memory.call(() -> retryable ? numbered(document("{id: 's'}"), 1) : test.operation());
+            FutureTask<Long> delete = new FutureTask<>(() ->
+                    memory.call(() -> test.member().sessions().held(operation, session -> {
+                        if (retryable) {
+                            memory.reserveDocument(100_000); // As an earlier statement of the command would.
+                        }
+                        StatementRecorder recorded = StatementRecorder.one(session, 0, _ -> document("{n: 1}"));
+                        return test.member()
+                                .editor()
+                                .one(
+                                        USERS,
+                                        selection("{_id: 1}", operation),
+                                        _ -> Optional.empty(),
+                                        Optional.empty(),
+                                        recorded,
+                                        operation)
+                                .modified();
+                    })));
+            try (LockSet _ = lockOnlyDocument()) {
+                Thread writer = Thread.startVirtualThread(delete);
+                while (writer.isAlive() && !waitsForCatalog(writer)) {
+                    Thread.onSpinWait();
+                }
+                assertThat(delete)
+                        .as("a writer that queues for the lock times out")
+                        .isNotDone();
+                assertThat(memory.documentBytes()).isZero();
+            }
+            change(had -> had.release(range(0, 10)), DocumentSum.NONE);
+            assertThat(delete.get()).isOne();
+        }
+    }
+
+    private static boolean waitsForCatalog(Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(CatalogWatch.class.getName())
+                        && frame.getMethodName().equals("await"));
+    }
+
+    private LockSet lockOnlyDocument() {
+        try (View view = test.member().view()) {
+            var collection = view.catalog().get(USERS);
+            RecordId id = selection("{}", test.operation())
+                    .first(view, collection)
+                    .orElseThrow()
+                    .id();
+            LockSet locks = test.member().term().locks().begin();
+            locks.document(collection.ident(), id, Optional.empty(), test.operation());
+            return locks;
+        }
+    }
+
     private Operation numbered(RawDocument lsid, long number) {
         Operation.Options options = Operation.Options.of(USERS.database());
         return test.operation()
@@ -423,8 +504,7 @@ class OwnershipTest {
         });
         inside.get(30, TimeUnit.SECONDS);
         int collection = test.member().views().catalog().get(USERS).ident();
-        Operation brief = test.member()
-                .internal("test", io.ostraka.core.operation.Deadline.in(io.ostraka.core.time.Clock.SYSTEM, 50));
+        Operation brief = test.member().internal("test", io.ostraka.core.operation.Deadline.in(Clock.SYSTEM, 50));
         assertThatThrownBy(() -> test.member().term().locks().drain(collection, range(80, 90), brief))
                 .isInstanceOf(CommandException.class);
         goOn.complete(null);
