@@ -41,7 +41,7 @@ public final class Difference {
         return builder.build();
     }
 
-    /** Whether an update with this difference can have changed one of the paths. */
+    /** Whether an update with this difference can have changed one of the paths, apart from the order of its fields. */
     public static boolean mayChange(RawDocument difference, List<String> paths) {
         return difference.equals(REPLACEMENT)
                 || Stream.of("s", "r")
