@@ -17,6 +17,9 @@ public final class Difference {
     public static final RawDocument REPLACEMENT =
             new RawBuilder(24).put("replace", true).build();
 
+    /** Present if top-level fields changed their order, which paths cannot express. A reordered subdocument is set whole. */
+    public static final String REORDERED = "o";
+
     private final List<String> set = new ArrayList<>();
     private final List<String> removed = new ArrayList<>();
     private final List<String> fresh = new ArrayList<>();
@@ -28,8 +31,10 @@ public final class Difference {
     /** The paths that differ. */
     public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
         Difference difference = new Difference();
-        difference.walk("", before, after);
         RawBuilder builder = new RawBuilder(64);
+        if (!difference.walk("", before, after)) {
+            builder.put(REORDERED, true);
+        }
         put(builder, "s", difference.set);
         put(builder, "r", difference.removed);
         if (!difference.fresh.isEmpty()) {
@@ -41,7 +46,7 @@ public final class Difference {
         return builder.build();
     }
 
-    /** Whether an update with this difference can have changed one of the paths, apart from the order of its fields. */
+    /** Whether an update with this difference can have changed one of the paths. */
     public static boolean mayChange(RawDocument difference, List<String> paths) {
         return difference.equals(REPLACEMENT)
                 || Stream.of("s", "r")
@@ -60,20 +65,39 @@ public final class Difference {
         builder.close();
     }
 
-    private void walk(String prefix, RawDocument before, RawDocument after) {
+    private void walkInto(String path, RawDocument before, RawDocument after) {
+        int setCount = set.size();
+        int removedCount = removed.size();
+        int freshCount = fresh.size();
+        // The walk finds nothing if only a repeated field name was removed.
+        if (!walk(path + ".", before, after) || (set.size() == setCount && removed.size() == removedCount)) {
+            set.subList(setCount, set.size()).clear();
+            removed.subList(removedCount, removed.size()).clear();
+            fresh.subList(freshCount, fresh.size()).clear();
+            set.add(path);
+        }
+    }
+
+    /** Returns whether the remaining fields keep their order, and the new ones follow them. */
+    private boolean walk(String prefix, RawDocument before, RawDocument after) {
+        boolean ordered = true;
+        int previousOffset = 0;
         RawCursor old = before.cursor();
         boolean inStep = old.next();
         RawCursor now = after.cursor();
         while (now.next()) {
             // Most fields stand where they stood; only from the first that does not are they looked for.
             RawCursor had = inStep && sameName(old, now) ? old : before.find(now.name());
+            int offset = had == null ? Integer.MAX_VALUE : had.nameOffset();
+            ordered &= offset >= previousOffset;
+            previousOffset = offset;
             if (had == null) {
                 set.add(prefix + now.name());
                 fresh.add(prefix + now.name());
             } else if (!sameValue(had, now)) {
                 nested |= had.type() == now.type() && (now.isDocument() || now.isArray());
                 if (had.isDocument() && now.isDocument()) {
-                    walk(prefix + now.name() + ".", had.document(), now.document());
+                    walkInto(prefix + now.name(), had.document(), now.document());
                 } else {
                     set.add(prefix + now.name());
                 }
@@ -86,6 +110,7 @@ public final class Difference {
                 removed.add(prefix + old.name());
             }
         }
+        return ordered;
     }
 
     private static boolean sameName(RawCursor one, RawCursor other) {

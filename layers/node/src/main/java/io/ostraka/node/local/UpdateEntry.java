@@ -3,6 +3,7 @@ package io.ostraka.node.local;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.change.Difference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,11 +26,11 @@ final class UpdateEntry {
     private UpdateEntry() {}
 
     /**
-     * @param paths of fields that changed, see {@link io.ostraka.node.change.Difference}
+     * @param paths of fields that changed, see {@link Difference}
      * @param after the document after the update
      */
     static RawDocument of(RawDocument paths, RawDocument after) {
-        if (paths.find("replace") != null) {
+        if (paths.find("replace") != null || paths.find(Difference.REORDERED) != null) {
             return after;
         }
         UpdateEntry entry = new UpdateEntry();

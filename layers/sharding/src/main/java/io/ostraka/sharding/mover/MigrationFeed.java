@@ -159,7 +159,10 @@ final class MigrationFeed extends CopyFeed {
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
         Optional<byte[]> was = header.documentKey().flatMap(key::keyOfFind);
         boolean wasIn = !isNew && was.map(range::contains).orElse(true);
-        if (OplogImages.isSuperseded(view.store(), collection.ident(), row) && keepsShardKey(header, key)) {
+        if (OplogImages.isSuperseded(view.store(), collection.ident(), row)
+                && header.update()
+                        .filter(update -> !Difference.mayChange(update, key.fields()))
+                        .isPresent()) {
             if (wasIn) {
                 batch.addSession(header);
             }
@@ -184,18 +187,6 @@ final class MigrationFeed extends CopyFeed {
             // What is there now, rather than at the time of the row: of what has changed since there are more rows.
             inRange(view, collection, id, key).forEach(batch::put);
         }
-    }
-
-    /** Reordering the fields of a subdocument changes its key, but a {@link Difference} does not list that. */
-    private static boolean keepsShardKey(OplogRow.Header header, ShardKey key) {
-        RawDocument before = header.documentKey().orElseThrow();
-        return header.update()
-                        .filter(update -> !Difference.mayChange(update, key.fields()))
-                        .isPresent()
-                && key.fields().stream()
-                        .filter(field -> !field.equals("_id"))
-                        .map(before::find)
-                        .noneMatch(value -> value != null && value.isDocument());
     }
 
     /** The documents of an {@code _id} in the range: hardly ever more than one. */

@@ -84,6 +84,21 @@ class OplogTest {
     }
 
     @Test
+    void reorderedFieldsAreLoggedWhole() {
+        things.insertOne(Document.parse("{_id: 1, a: {x: 1, y: 1}}"));
+        things.updateOne(eq("_id", 1), Document.parse("{$set: {a: {y: 2, x: 1}}}"));
+        things.updateOne(eq("_id", 1), Document.parse("{$set: {a: {z: 1, y: 2}}}"));
+        things.updateOne(eq("_id", 1), List.of(Document.parse("{$replaceWith: {_id: 1, b: 1, a: '$a'}}")));
+        assertThat(each(
+                        entries(),
+                        entry -> entry.get("o", Document.class).toJson().replace("\"", "")))
+                .endsWith(
+                        "{$v: 2, diff: {u: {a: {y: 2, x: 1}}}}",
+                        "{$v: 2, diff: {u: {a: {z: 1, y: 2}}}}",
+                        "{_id: 1, b: 1, a: {z: 1, y: 2}}");
+    }
+
+    @Test
     void entriesHaveTheShapesOfTheirKinds() {
         things.insertOne(Document.parse("{_id: 1, a: {b: 1, c: 2}, l: [1], x: 'was'}"));
         things.updateOne(
