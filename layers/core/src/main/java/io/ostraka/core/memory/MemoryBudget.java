@@ -28,6 +28,9 @@ public final class MemoryBudget {
     private static final long SMALL_BYTES = 256 << 10;
     private static final long INTERRUPT_CHECK_NANOS = 50_000_000;
 
+    /** Longer queues poll less often, so that polling takes a bounded amount of CPU time. */
+    private static final int WAITERS_PER_INTERVAL = 200;
+
     private static final long STALLED_NANOS = 2_000_000_000;
 
     /** A reservation takes at most this fraction of the free overflow, which always leaves room for smaller ones. */
@@ -212,7 +215,7 @@ public final class MemoryBudget {
             }
             long start = clock.nanos();
             try {
-                while (!released.await(() -> growInTurn(size), clock, Math.min(timeoutNanos, INTERRUPT_CHECK_NANOS))) {
+                while (!released.await(() -> growInTurn(size), clock, Math.min(timeoutNanos, pollNanos()))) {
                     interruption.run();
                     if (alternative.getAsBoolean()) {
                         return true;
@@ -261,6 +264,10 @@ public final class MemoryBudget {
                 }
                 return granted;
             }
+        }
+
+        private long pollNanos() {
+            return INTERRUPT_CHECK_NANOS * (1 + waiting(use) / WAITERS_PER_INTERVAL);
         }
 
         private boolean growInTurn(long size) {
