@@ -595,6 +595,11 @@ public final class ReplicaSet {
         if (standalone.awaitsInitiate() || state() == MemberState.STARTUP) {
             return NOT_WRITABLE_PRIMARY.because("not primary: %s", HOW_TO_BEGIN);
         }
+        if (state() == MemberState.REMOVED) {
+            return NOT_WRITABLE_PRIMARY.because(
+                    "not primary: this member is not in the configuration of replica set %s. Connect to a current member.",
+                    name());
+        }
         return primary()
                 .map(host -> NOT_WRITABLE_PRIMARY.because(
                         "not primary: the primary is %s. Connect with replicaSet=%s to find it automatically.",

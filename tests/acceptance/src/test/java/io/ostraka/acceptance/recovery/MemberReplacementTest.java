@@ -168,6 +168,8 @@ class MemberReplacementTest {
         primary.admin()
                 .run(new Document("replSetReconfig", ReplicaSets.config(2, kept).append("_id", "rs")));
         Awaiting.await(() -> removed.process().member().set().state() == MemberState.REMOVED);
+        assertThatThrownBy(() -> data(removed.client()).insertOne(new Document()))
+                .hasMessageContaining("this member is not in the configuration of replica set rs");
         removed.close();
         members.restart(nodes.get(1));
         data(primary.client()).withWriteConcern(WriteConcern.W3).insertMany(documents(100, 110, 10));
