@@ -60,7 +60,7 @@ final class ClusterCommand {
     @Option(names = "--bind-ip", paramLabel = "IP", split = ",", description = "addresses to listen on (127.0.0.1)")
     private List<String> bindIps = List.of("127.0.0.1");
 
-    @Option(names = "--log", paramLabel = "FILE", description = "log file (none; warnings go to standard error)")
+    @Option(names = "--log", paramLabel = "FILE", description = "log file (none; errors go to standard error)")
     private Path log;
 
     @Option(

@@ -88,7 +88,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
         return log;
     }
 
-    /** A log of which only warnings are shown. */
+    /** Opens a log that prints only errors. */
     public static ServerLog quiet(PrintStream terminal) {
         ServerLog log = open(Optional.empty(), true, Rotation.RENAME, 0, terminal);
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
