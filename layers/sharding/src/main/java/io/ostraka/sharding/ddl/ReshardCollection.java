@@ -54,6 +54,7 @@ public final class ReshardCollection implements Coordinator {
     private static final long FIRST_BLOCK_MILLIS = 500;
 
     private static final long MAX_BLOCK_MILLIS = 8_000;
+    private static final long MAX_FORCED_BLOCK_MILLIS = 20_000;
     private static final int MAX_ATTEMPTS = 20;
 
     /** The names are stored. */
@@ -104,6 +105,9 @@ public final class ReshardCollection implements Coordinator {
     private int attempt;
     /** The attempts of earlier reverts of this layout. */
     private int earlierAttempts;
+
+    /** Whether the last poll found a request by {@code commitReshardCollection}. */
+    private boolean forced;
 
     private List<DonateReply> donors = List.of();
     /** The reply that reports the failure; empty if there is none. */
@@ -356,7 +360,10 @@ public final class ReshardCollection implements Coordinator {
                     ? verified(sum(scans.stream().map(VerifyReply::correction)))
                     : effects();
         }
-        if (!replies.stream().map(ReceiveReply::parse).allMatch(ReceiveReply::caughtUp)) {
+        forced = ask == Reshardings.Ask.COMMIT && !plan.isRevert();
+        if (!replies.stream()
+                .map(ReceiveReply::parse)
+                .allMatch(forced ? ReceiveReply::cloned : ReceiveReply::caughtUp)) {
             return effects();
         }
         if (correction.isEmpty()) {
@@ -483,7 +490,8 @@ public final class ReshardCollection implements Coordinator {
 
     private long blockMillis() {
         return Math.min(
-                MAX_BLOCK_MILLIS, FIRST_BLOCK_MILLIS << Math.clamp(attempt - 1L - earlierAttempts, 0, MAX_ATTEMPTS));
+                forced ? MAX_FORCED_BLOCK_MILLIS : MAX_BLOCK_MILLIS,
+                FIRST_BLOCK_MILLIS << Math.clamp(attempt - 1L - earlierAttempts, 0, MAX_ATTEMPTS));
     }
 
     private List<ShardId> donorIds() {

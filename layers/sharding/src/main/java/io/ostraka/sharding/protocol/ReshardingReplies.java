@@ -55,14 +55,16 @@ public final class ReshardingReplies {
         }
     }
 
-    /** Whether a recipient has cloned everything and is close behind every donor's oplog. */
-    public record ReceiveReply(boolean caughtUp) {
+    /** Whether a recipient has cloned everything, and is also close behind every donor's oplog. Earlier releases omit the first. */
+    public record ReceiveReply(boolean cloned, boolean caughtUp) {
         public static ReceiveReply parse(BsonDocument reply) {
-            return new ReceiveReply(reply.getBoolean("caughtUp").getValue());
+            BsonBoolean caughtUp = reply.getBoolean("caughtUp");
+            return new ReceiveReply(reply.getBoolean("cloned", caughtUp).getValue(), caughtUp.getValue());
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument("caughtUp", BsonBoolean.valueOf(caughtUp));
+            return new BsonDocument("caughtUp", BsonBoolean.valueOf(caughtUp))
+                    .append("cloned", BsonBoolean.valueOf(cloned));
         }
     }
 

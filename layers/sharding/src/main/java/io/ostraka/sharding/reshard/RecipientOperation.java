@@ -188,6 +188,11 @@ final class RecipientOperation implements ReshardStream.Owner {
         }
     }
 
+    /** Whether the clone and its scan for duplicates have finished. */
+    boolean isCloned() {
+        return scanned;
+    }
+
     private boolean isCaughtUp() {
         return scanned && streams.stream().allMatch(ReshardStream::isCaughtUp);
     }

@@ -66,7 +66,8 @@ final class ReshardRecipient implements AutoCloseable {
         if (copy == null || !copy.isRunning()) {
             copy = begin(request, operation);
         }
-        return new ReceiveReply(copy.awaitCaughtUp(Deadline.in(parts.clock(), POLL_MILLIS), operation));
+        boolean caughtUp = copy.awaitCaughtUp(Deadline.in(parts.clock(), POLL_MILLIS), operation);
+        return new ReceiveReply(copy.isCloned(), caughtUp);
     }
 
     private Totals totals(ReshardPlan plan) {

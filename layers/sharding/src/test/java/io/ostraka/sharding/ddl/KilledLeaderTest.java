@@ -105,7 +105,7 @@ class KilledLeaderTest {
     private static final Generation GENERATION =
             new Generation(new ObjectId("640000000000000000000000"), new BsonTimestamp(8, 8));
 
-    private static ReshardCollection reshard() {
+    static ReshardCollection reshard() {
         ShardKey key = ShardKey.parse(BsonDocument.parse("{other: 1}"));
         BsonDocument middle = BsonDocument.parse("{other: 5}");
         ReshardPlan plan = new ReshardPlan(

@@ -136,7 +136,7 @@ public final class ReshardingOperations {
         return services.driver().run(new ReshardCollection(body, plan, shards), operation.deadline());
     }
 
-    /** Lets it come to its end as soon as it can, which it does anyway. @throws CommandException 339, 340 */
+    /** Starts the critical section after the clone, even if recipients are behind. @throws CommandException 339, 340 */
     void commit(Namespace namespace, Purpose purpose) {
         ask(namespace, purpose, Reshardings.Ask.COMMIT);
     }
