@@ -361,9 +361,11 @@ public final class ReshardCollection implements Coordinator {
                     : effects();
         }
         forced = ask == Reshardings.Ask.COMMIT && !plan.isRevert();
+        // Forcing a large backlog must not use up the attempts of a resharding that would finish by itself.
+        boolean early = forced && attempt < MAX_ATTEMPTS / 2;
         if (!replies.stream()
                 .map(ReceiveReply::parse)
-                .allMatch(forced ? ReceiveReply::cloned : ReceiveReply::caughtUp)) {
+                .allMatch(early ? ReceiveReply::cloned : ReceiveReply::caughtUp)) {
             return effects();
         }
         if (correction.isEmpty()) {

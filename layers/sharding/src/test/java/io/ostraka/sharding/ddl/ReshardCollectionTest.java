@@ -9,6 +9,7 @@ import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
 import java.util.Map;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class ReshardCollectionTest {
             "[{shard: 'a', t0: NumberLong(1), documents: NumberLong(1), bytes: NumberLong(9), options: {}, indexes: []}]";
     private static final BsonDocument BEHIND = new ReceiveReply(true, false).toBson();
 
-    private final ReshardCollection coordinator = ReshardCollection.of(KilledLeaderTest.reshard()
+    private ReshardCollection coordinator = ReshardCollection.of(KilledLeaderTest.reshard()
             .toBson()
             .append("state", new BsonString("CLONE"))
             .append("donors", BsonArray.parse(DONORS)));
@@ -36,6 +37,14 @@ class ReshardCollectionTest {
                 .isEqualTo("cloning");
         assertThat(poll("CLONE 0", BsonDocument.parse("{caughtUp: false}"), Ask.COMMIT))
                 .isEqualTo("cloning");
+    }
+
+    @Test
+    void aCommitRequestLeavesAttemptsForAfterTheCatchUp() {
+        coordinator = ReshardCollection.of(coordinator.toBson().append("attempt", new BsonInt32(10)));
+        assertThat(poll("CLONE 10", BEHIND, Ask.COMMIT)).isEqualTo("cloning");
+        assertThat(poll("CLONE 10", new ReceiveReply(true, true).toBson(), Ask.COMMIT))
+                .isEqualTo("applying");
     }
 
     private String poll(String step, BsonDocument reply, Ask request) {
