@@ -39,6 +39,8 @@ import org.jspecify.annotations.NullMarked;
 /** Stores the session records from which retried writes get their original results. Thread-safe. */
 @NullMarked
 public final class SessionWriter {
+    /** A merge rewrites the stored results, which can be far larger than the records that it receives. */
+    private static final long MERGE_BATCH_BYTES = 4 << 20;
 
     private final WriteParts parts;
 
@@ -230,12 +232,16 @@ public final class SessionWriter {
         try {
             locks.session(records.getFirst().lsid(), operation);
             List<SessionRecord> locked = new ArrayList<>(List.of(records.getFirst()));
-            List<SessionRecord> busy = new ArrayList<>();
+            List<SessionRecord> skipped = new ArrayList<>();
             records.subList(1, records.size())
-                    .forEach(record -> (locks.trySession(record.lsid()) ? locked : busy).add(record));
+                    .forEach(record -> (locks.trySession(record.lsid()) ? locked : skipped).add(record));
             CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
             ChangeList changes = parts.changes();
             for (SessionRecord record : locked) {
+                if (changes.bytes() >= MERGE_BATCH_BYTES) {
+                    skipped.add(record);
+                    continue;
+                }
                 forgetCached(term, record.lsid());
                 Optional<SessionCache.Stored> stored = stored(collection, record.lsid());
                 Optional<SessionRecord> own =
@@ -247,7 +253,7 @@ public final class SessionWriter {
             }
             proposed = true;
             parts.proposer().propose(locks, changes, operation);
-            return busy;
+            return skipped;
         } finally {
             if (!proposed) {
                 locks.close();

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -460,5 +461,22 @@ class ReshardTest {
                 .hasSize(3)
                 .allSatisfy(shard ->
                         assertThat(shard.get("count", Number.class).intValue()).isBetween(299, 301));
+    }
+
+    @Test
+    @Tag("long")
+    void copiesSessionsWhoseResultsTogetherExceedALogEntry() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT);
+                MongoClient client = MongoClients.create(cluster.connectionString(0))) {
+            MongoCollection<Document> things = spread(client, "reshardResults", 30);
+            things.insertOne(new Document("k", -1).append("filler", new byte[4 << 20]));
+            var sessions =
+                    IntStream.range(0, 20).mapToObj(_ -> client.startSession()).toList();
+            sessions.forEach(
+                    session -> things.findOneAndUpdate(session, Filters.eq("k", -1), Document.parse("{$inc: {n: 1}}")));
+            admin(client, new Document("unshardCollection", "reshardResults.things").append("toShard", "shard0"));
+            assertThat(things.countDocuments(Filters.eq("n", 20))).isEqualTo(1);
+            sessions.forEach(session -> session.close());
+        }
     }
 }
