@@ -153,14 +153,18 @@ public final class HeldSession implements AutoCloseable {
 
     /** Reads a record's overflow results. */
     static List<SessionRecord.Run> older(WriteParts parts, SessionRecord record) {
-        List<SessionRecord.Run> runs = new ArrayList<>();
         try (View view = parts.views().open()) {
-            CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
-            for (int part = 0; part < record.parts(); part++) {
-                Lookup.byId(view, collection, KeyString.of(partId(record, part)))
-                        .ifPresent(found ->
-                                runs.addAll(SessionRecord.runs(found.document().find("stmts"))));
-            }
+            return older(view, record);
+        }
+    }
+
+    static List<SessionRecord.Run> older(View view, SessionRecord record) {
+        List<SessionRecord.Run> runs = new ArrayList<>();
+        CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
+        for (int part = 0; part < record.parts(); part++) {
+            Lookup.byId(view, collection, KeyString.of(partId(record, part)))
+                    .ifPresent(found ->
+                            runs.addAll(SessionRecord.runs(found.document().find("stmts"))));
         }
         return runs;
     }

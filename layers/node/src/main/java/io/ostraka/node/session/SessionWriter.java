@@ -292,8 +292,13 @@ public final class SessionWriter {
                 .map(found -> SessionRecord.of(found.document()));
     }
 
-    /** Returns a record including its overflow results. */
-    public SessionRecord whole(SessionRecord record) {
+    /** Adds a record's overflow results from the snapshot that it was read in. A later merge deletes them. */
+    public static SessionRecord whole(View view, SessionRecord record) {
+        return record.parts() == 0 ? record : record.whole(HeldSession.older(view, record));
+    }
+
+    /** Returns a record including its overflow results. The caller holds the session lock. */
+    private SessionRecord whole(SessionRecord record) {
         return record.parts() == 0 ? record : record.whole(HeldSession.older(parts, record));
     }
 

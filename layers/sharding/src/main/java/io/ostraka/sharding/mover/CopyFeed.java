@@ -15,6 +15,7 @@ import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -101,16 +102,21 @@ public abstract class CopyFeed {
             long after,
             int skip,
             CatchUpBatchSize size,
+            SentSessions sent,
             Deadline poll,
             Predicate<CatchUpBatch> isUrgent,
             Operation operation) {
         int maxBytes =
                 size.next(parts.limits().rowsBytes(), after, skip, parts.clock().nanos());
+        var requested = new SentSessions.Position(after, skip);
+        Map<RawDocument, Long> stored = sent.confirm(requested);
         long from = after;
         while (true) {
             CompletableFuture<Void> changed = nextChange();
-            CatchUpBatch batch = read(from, from == after ? skip : 0, maxBytes);
+            ReadResult result = read(from, from == after ? skip : 0, maxBytes, stored);
+            CatchUpBatch batch = result.batch();
             if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
+                sent.sending(requested, new SentSessions.Position(batch.upTo(), batch.skip()), result.largeSessions());
                 size.sent(batch.more(), parts.clock().nanos());
                 return batch;
             }
@@ -124,21 +130,25 @@ public abstract class CopyFeed {
         }
     }
 
-    private CatchUpBatch read(long after, int skip, int maxBytes) {
+    private record ReadResult(CatchUpBatch batch, Map<RawDocument, Long> largeSessions) {}
+
+    private ReadResult read(long after, int skip, int maxBytes, Map<RawDocument, Long> storedSessions) {
         // Writers that the critical section blocks keep their memory until this read has finished.
         Runnable unmark = RequestMemory.current().markLockHolder();
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
-            return OplogBatch.read(
+            SessionFeed.OfRows records = sessions.new OfRows(view, storedSessions);
+            CatchUpBatch changes = OplogBatch.read(
                             view,
                             uuid,
                             after,
                             skip,
                             maxBytes,
-                            sessions,
+                            records,
                             parts,
                             (batch, entry) -> translate(view, collection, entry, batch))
                     .finish(blockedAt());
+            return new ReadResult(changes, records.large());
         } finally {
             unmark.run();
         }

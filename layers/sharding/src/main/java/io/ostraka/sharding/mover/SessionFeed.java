@@ -54,7 +54,7 @@ public final class SessionFeed {
                         last = Optional.of(RecordStore.recordId(rows.key()));
                         SessionRecord record = SessionRecord.of(RawDocument.of(rows.value()));
                         if (record.collections().contains(collection)) {
-                            RawDocument raw = encode(record);
+                            RawDocument raw = encode(view, record);
                             records.add(raw);
                             bytes += raw.size();
                         }
@@ -66,8 +66,8 @@ public final class SessionFeed {
         return new SessionBatch(records, last.map(id -> new BsonBinary(id.toByteArray())), !on);
     }
 
-    private RawDocument encode(SessionRecord record) {
-        return (toSelf ? record.withoutResults() : new SessionWriter(parts.writes()).whole(record)).toRaw();
+    private RawDocument encode(View view, SessionRecord record) {
+        return (toSelf ? record.withoutResults() : SessionWriter.whole(view, record)).toRaw();
     }
 
     /** Those of the statements that made some rows, each once. One thread. */
@@ -78,9 +78,13 @@ public final class SessionFeed {
         /** The txnNumber of each record that lacks its results. */
         private final Map<RawDocument, Long> withoutResults = new HashMap<>();
 
+        private final Map<RawDocument, Long> stored;
+        private final Map<RawDocument, Long> large = new HashMap<>();
         private int bytes;
 
-        public OfRows(View view) {
+        /** Omits the records that the recipient has {@code stored}; see {@link SentSessions}. */
+        OfRows(View view, Map<RawDocument, Long> stored) {
+            this.stored = stored;
             this.view = view;
         }
 
@@ -88,8 +92,11 @@ public final class SessionFeed {
          * Adds the session's current record. If that has a later txnNumber, its results are left to the entries of that number,
          * because they can hold large documents.
          */
-        public void add(OplogRow.Statement statement) {
+        public void add(OplogRow.Statement statement, long time) {
             RawDocument lsid = statement.lsid();
+            if (time <= stored.getOrDefault(lsid, Long.MIN_VALUE)) {
+                return;
+            }
             if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
                 return;
             }
@@ -98,10 +105,17 @@ public final class SessionFeed {
                 if (later) {
                     withoutResults.put(lsid, record.number());
                 }
-                RawDocument raw = later ? record.withoutResults().toRaw() : encode(record);
+                RawDocument raw = later ? record.withoutResults().toRaw() : encode(view, record);
+                if (raw.size() > SessionRecord.RUNS_BYTES) {
+                    large.put(record.lsid(), view.time());
+                }
                 sessions.put(lsid, raw);
                 bytes += raw.size();
             });
+        }
+
+        Map<RawDocument, Long> large() {
+            return large;
         }
 
         public int bytes() {

@@ -67,6 +67,7 @@ final class ReshardFeed extends CopyFeed {
                 after,
                 skip,
                 donor.catchUpSize(recipient),
+                donor.sentSessions(recipient),
                 poll,
                 batch -> batch.blockedAt() > after && batch.reachesCriticalSection(),
                 operation);
@@ -114,7 +115,7 @@ final class ReshardFeed extends CopyFeed {
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
     @Override
     protected void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
-        batch.addSession(entry.header());
+        batch.addSession(entry);
         if (OplogImages.isSuperseded(view.store(), collection.ident(), entry)) {
             return;
         }

@@ -47,6 +47,32 @@ class SessionMergeTest {
         }
     }
 
+    @Test
+    void aSnapshotKeepsTheOverflowResultsThatAMergeDeletes(@TempDir Path root) {
+        try (LocalMembers members = new LocalMembers()) {
+            var node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+            String upsert = "{q: {_id: '#" + "x".repeat(5_000) + "'}, u: {$inc: {n: 1}}, upsert: true}";
+            node.client()
+                    .getDatabase("d")
+                    .runCommand(BsonDocument.parse("{update: 'c', txnNumber: NumberLong(100), updates: ["
+                            + upsert.replace('#', '1') + ", " + upsert.replace('#', '2') + "]}"));
+            SessionRecord stored = SessionRecord.of(RawDocument.of(node.client()
+                    .getDatabase("config")
+                    .getCollection("transactions", BsonDocument.class)
+                    .find()
+                    .first()));
+            assertThat(stored.parts()).isOne();
+            var parts = node.process().member().parts();
+            try (View view = parts.views().open()) {
+                new SessionWriter(parts)
+                        .merge(
+                                List.of(stored.withoutResults().with(Map.of(), Optional.of(new UUID(0, 1)), 0)),
+                                Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000)));
+                assertThat(SessionWriter.whole(view, stored).runs()).hasSize(2);
+            }
+        }
+    }
+
     private static RawDocument session(int id) {
         return RawDocument.of(new BsonDocument("id", new BsonBinary(new UUID(0, id))));
     }

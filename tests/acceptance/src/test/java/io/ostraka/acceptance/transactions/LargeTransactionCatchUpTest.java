@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A recipient catches up with a transaction whose documents exceed one message. */
+/** A recipient catches up with a transaction or a retryable write that exceeds one batch. */
 @Timeout(120)
 class LargeTransactionCatchUpTest {
     @Test
@@ -30,6 +30,41 @@ class LargeTransactionCatchUpTest {
     @Tag("long")
     void aReshardingReceivesTheWholeTransaction(@TempDir Path directory) {
         commitDuring(directory, "{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeSessionRecordIsNotSentWithEveryEntry(@TempDir Path directory) {
+        try (SkewedCluster cluster = new SkewedCluster(directory);
+                ClientSession session = cluster.client("router0").startSession()) {
+            ThreeShards data = ThreeShards.create(cluster.client("router0"));
+            MongoClient donor = cluster.client("shard0");
+            var database = cluster.client("router0")
+                    .getDatabase(data.things().getNamespace().getDatabaseName());
+            List<Document> updates = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                updates.add(Document.parse(
+                        "{q: {k: 1, _id: '" + i + "x".repeat(50_000) + "'}, u: {$inc: {runs: 1}}, upsert: true}"));
+                // A failing statement ends the proposal.
+                updates.add(Document.parse("{q: {k: 1}, u: {$push: {k: 1}}}"));
+            }
+            Document bulk = Document.parse("{update: 'things', ordered: false}")
+                    .append("updates", updates)
+                    .append("txnNumber", 1_000L);
+            withholdOplog(donor, "alwaysOn");
+            CompletableFuture<Document> moving = CompletableFuture.supplyAsync(
+                    () -> data.admin("{moveChunk: '@db.things', find: {k: 1}, to: 'shard1'}"),
+                    Thread::startVirtualThread);
+            Awaiting.await(() -> withholdOplog(donor, "alwaysOn") > 0 || moving.isDone());
+            database.runCommand(session, bulk);
+            new Admin(donor)
+                    .run(
+                            "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['_shardsvrMoveRows'], failInternalCommands: true, blockConnection: true, blockTimeMS: 1}}");
+            assertThat(moving.join()).containsEntry("ok", 1.0);
+            assertThat(withholdOplog(donor, "off")).as("catch-up batches").isBetween(1L, 60L);
+            database.runCommand(session, bulk);
+            assertThat(data.things().countDocuments(eq("runs", 1))).isEqualTo(100);
+        }
     }
 
     private static void commitDuring(Path directory, String command) {
