@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoException;
+import com.mongodb.ReadConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -211,7 +212,9 @@ class KilledClusterTest {
     private void verify(MongoClient client, Moment moment) {
         MongoCollection<Document> things = client.getDatabase("kill").getCollection("things");
         Set<Integer> found = new HashSet<>();
-        for (Document thing : things.find().sort(Sorts.ascending("_id"))) {
+        // The kill can interrupt the two-phase commit of an insert. A linearizable read waits for its outcome.
+        for (Document thing :
+                things.withReadConcern(ReadConcern.LINEARIZABLE).find().sort(Sorts.ascending("_id"))) {
             int id = thing.getInteger("_id");
             assertThat(found.add(id))
                     .as("%d is there once after %s, seed %d", id, moment, seed)
