@@ -41,6 +41,8 @@ final class StatementRunner {
     }
 
     private static final int TOGETHER_MAX = 1_000;
+    /** After batching has backed off completely, it is tried again once in this many statements. */
+    private static final int BATCHING_RETRY_INTERVAL = 31;
 
     /** Statements that run together are parsed at once, but a request reserves memory only for its largest. */
     private static final int TOGETHER_BYTES_MAX = 512 << 10;
@@ -120,6 +122,9 @@ final class StatementRunner {
                     }
                 }
                 add(i, once(session, i, statement));
+                if (most < 2 && i % BATCHING_RETRY_INTERVAL == 0 && !operation.isInTransaction()) {
+                    most = 2;
+                }
                 if (transaction.filter(Transaction::awaitsRouter).isPresent()) {
                     stoppedEarly = true;
                     break;
