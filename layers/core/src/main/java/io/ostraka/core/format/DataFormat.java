@@ -26,6 +26,8 @@ public enum DataFormat {
     DEPARTURES(6),
     /** A migration or resharding can send one transaction in several batches. */
     SPLIT_CATCH_UP(6),
+    /** Recipients fetch the overflow results of a session record separately. */
+    SPLIT_SESSION_RECORDS(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */
     VERSIONED_PROPOSALS(6);
 

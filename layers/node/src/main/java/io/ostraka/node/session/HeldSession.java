@@ -2,40 +2,29 @@ package io.ostraka.node.session;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.KeyString;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.PresentView;
-import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionCache.Stored;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.StatementResults;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A session that a retryable write holds until the outcomes of all its proposals are known, so that a retry waits for
@@ -45,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class HeldSession implements AutoCloseable {
     /** The session of a non-retryable write, which records nothing. */
     @SuppressWarnings("NullAway") // Its fields are read only if isRetryable().
-    public static final HeldSession NONE = new HeldSession(null, null, null, null, null, Optional.empty(), null);
+    public static final HeldSession NONE = new HeldSession(
+            null, null, null, null, null, Optional.empty(), SessionRecord.fresh(RawDocument.EMPTY, 0), null);
+
+    /** Twice what a full batch can fill. Only a client that reuses a txnNumber for further statement IDs reaches it. */
+    private static final int MAX_PARTS = 200_000;
 
     private final WriteParts parts;
     private final Term term;
@@ -60,11 +53,12 @@ public final class HeldSession implements AutoCloseable {
     private int unsettled;
 
     private SessionRecord record;
-    /** The results that overflow the record, or are too many to scan; loaded with {@link #unrecordedFrom}. */
-    private @Nullable StatementResults indexed;
-
-    /** No statement from this number on has a result, so a new one needs no search. -1 until first use. */
-    private long unrecordedFrom = -1;
+    /** The parts from before this command. */
+    private final OverflowResults overflow;
+    /** The results that this command has moved to parts, or that are too many to scan. */
+    private final StatementResults indexed = new StatementResults();
+    /** No later statement has a result, so a new one needs no search. */
+    private int lastRecorded;
 
     private final Map<Integer, RawDocument> fresh = new LinkedHashMap<>();
     private final Map<Integer, RawDocument> idle = new LinkedHashMap<>();
@@ -83,7 +77,8 @@ public final class HeldSession implements AutoCloseable {
             PresentView present,
             CollectionEntry collection,
             Optional<Stored> stored,
-            SessionRecord record) {
+            SessionRecord record,
+            OverflowResults overflow) {
         this.parts = parts;
         this.term = term;
         this.lock = lock;
@@ -91,6 +86,13 @@ public final class HeldSession implements AutoCloseable {
         this.collection = collection;
         this.stored = stored;
         this.record = record;
+        this.overflow = overflow;
+        lastRecorded = Math.max(
+                record.parts() == 0 ? -1 : overflow.last(),
+                OverflowResults.span(record.runs()).last());
+        if (record.isFull()) {
+            indexed.addAll(record.runs());
+        }
     }
 
     /** Whether this is a retryable write, whose statements are recorded. */
@@ -115,64 +117,10 @@ public final class HeldSession implements AutoCloseable {
 
     /** Returns the statement's original result, if it has run. */
     public Optional<RawDocument> first(int statement) {
-        if (!isRetryable() || statement >= unrecordedFrom()) {
+        if (!isRetryable() || statement > lastRecorded) {
             return Optional.empty();
         }
-        return indexed == null
-                ? record.first(statement)
-                : indexed.find(statement).or(() -> record.first(statement));
-    }
-
-    private long unrecordedFrom() {
-        if (unrecordedFrom < 0) {
-            List<SessionRecord.Run> runs = record.runs();
-            indexed = null;
-            if (record.parts() > 0 || record.isFull()) {
-                runs = record.whole(older(parts, record)).runs();
-                index(runs);
-            }
-            unrecordedFrom = end(runs);
-        }
-        return unrecordedFrom;
-    }
-
-    private void index(List<SessionRecord.Run> runs) {
-        if (indexed == null) {
-            indexed = new StatementResults();
-        }
-        indexed.addAll(runs);
-    }
-
-    private static long end(List<SessionRecord.Run> runs) {
-        long end = 0;
-        for (SessionRecord.Run run : runs) {
-            end = Math.max(end, (long) run.first() + run.count());
-        }
-        return end;
-    }
-
-    /** Reads a record's overflow results. */
-    static List<SessionRecord.Run> older(WriteParts parts, SessionRecord record) {
-        try (View view = parts.views().open()) {
-            return older(view, record);
-        }
-    }
-
-    static List<SessionRecord.Run> older(View view, SessionRecord record) {
-        List<SessionRecord.Run> runs = new ArrayList<>();
-        CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
-        for (int part = 0; part < record.parts(); part++) {
-            Lookup.byId(view, collection, KeyString.of(partId(record, part)))
-                    .ifPresent(found ->
-                            runs.addAll(SessionRecord.runs(found.document().find("stmts"))));
-        }
-        return runs;
-    }
-
-    static BsonDocument partId(SessionRecord record, int part) {
-        return new BsonDocument("lsid", record.lsid().toBson())
-                .append("n", new BsonInt64(record.number()))
-                .append("p", new BsonInt32(part));
+        return indexed.find(statement).or(() -> record.first(statement)).or(() -> overflow.find(statement));
     }
 
     /**
@@ -215,17 +163,24 @@ public final class HeldSession implements AutoCloseable {
             throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                     "The primary stepped down during the write. Retry the operation.");
         }
+        if (record.parts() >= MAX_PARTS) {
+            throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
+                    "The stored results of txnNumber %d are too large. Use a new txnNumber for each write command.",
+                    record.number());
+        }
         Optional<Stored> storedBefore = stored;
         SessionRecord before = record;
         Map<Integer, RawDocument> answers = new LinkedHashMap<>(idle);
         answers.putAll(fresh);
-        unrecordedFrom = Math.max(unrecordedFrom(), Collections.max(answers.keySet()) + 1L);
+        lastRecorded = Math.max(lastRecorded, Collections.max(answers.keySet()));
         record = record.with(answers, Optional.of(touched), parts.clock().wallMillis());
         int firstChange = Collections.min(fresh.keySet());
         fresh.clear();
         idle.clear();
-        if (record.isFull()) {
-            putAway(changes);
+        List<SessionRecord.Run> moved = record.isFull() ? record.runs() : List.of();
+        if (!moved.isEmpty()) {
+            indexed.addAll(moved);
+            record = ResultParts.append(parts, term, record, changes);
         }
         stored = Optional.of(put(parts, term, collection, stored, record, changes));
         unsettled++;
@@ -233,7 +188,7 @@ public final class HeldSession implements AutoCloseable {
             record = before;
             stored = storedBefore;
             // An unordered batch continues, and must not take the rejected statements for completed ones.
-            unrecordedFrom = -1;
+            indexed.removeAll(moved);
             answers.keySet().removeIf(statement -> statement >= firstChange);
             idle.putAll(answers);
             unsettled--;
@@ -241,17 +196,6 @@ public final class HeldSession implements AutoCloseable {
         changes.whenApplied(() -> unsettled--);
         holders.incrementAndGet();
         locks.whenClosed(this::release);
-    }
-
-    private void putAway(ChangeList changes) {
-        CollectionEntry target = parts.views().catalog().get(ReservedCollections.TRANSACTION_PARTS);
-        RawDocument part = SessionRecord.putRuns(
-                        new RawBuilder(SessionRecord.RUNS_BYTES * 2).put("_id", partId(record, record.parts())),
-                        record.runs())
-                .build();
-        changes.book(target, term.nextRecord(target), part, parts.indexer().keys(target, part));
-        index(record.runs());
-        record = record.emptied();
     }
 
     /** Replaces a session's stored record and removes the overflow results of older txnNumbers. */
@@ -270,24 +214,10 @@ public final class HeldSession implements AutoCloseable {
         }
         SessionRecord had = stored.get().record();
         if (had.parts() > 0 && (had.number() != record.number() || record.parts() == 0)) {
-            dropParts(parts, had, changes);
+            ResultParts.drop(parts, term, had, changes);
         }
         changes.bookAgain(collection, stored.get().id(), stored.get().raw(), raw);
         return new Stored(stored.get().id(), raw, record);
-    }
-
-    static void dropParts(WriteParts parts, SessionRecord record, ChangeList changes) {
-        try (View view = parts.views().open()) {
-            CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
-            for (int part = 0; part < record.parts(); part++) {
-                Lookup.byId(view, collection, KeyString.of(partId(record, part)))
-                        .ifPresent(found -> changes.unbook(
-                                collection,
-                                found.id(),
-                                found.document(),
-                                parts.indexer().keys(collection, found.document())));
-            }
-        }
     }
 
     private void release() {
@@ -309,12 +239,6 @@ public final class HeldSession implements AutoCloseable {
 
     /** Whether any of these statements has run. */
     public boolean hasRunAny(List<Integer> statements) {
-        NavigableSet<Integer> sorted = new TreeSet<>(statements);
-        List<SessionRecord.Run> runs = record.parts() == 0
-                ? record.runs()
-                : record.whole(older(parts, record)).runs();
-        return runs.stream()
-                .anyMatch(run -> !sorted.subSet(run.first(), true, run.first() + run.count() - 1, true)
-                        .isEmpty());
+        return statements.stream().anyMatch(statement -> first(statement).isPresent());
     }
 }

@@ -26,10 +26,9 @@ import io.ostraka.node.write.StatementResults;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -136,14 +135,20 @@ public final class SessionWriter {
                     .of(operation)
                     .ifPresent(attempt -> term.attempts().check(lsid, attempt));
             parts.retryableWrites().started(lsid, number);
+            HeldSession session =
+                    new HeldSession(parts, term, lock, present, collection, stored, record, overflow(term, record));
             held = true;
-            return new HeldSession(parts, term, lock, present, collection, stored, record);
+            return session;
         } finally {
             if (!held) {
                 present.close();
                 lock.close();
             }
         }
+    }
+
+    private OverflowResults overflow(Term term, SessionRecord record) {
+        return new OverflowResults(parts.views(), term.partIndexes(), record);
     }
 
     /**
@@ -198,16 +203,14 @@ public final class SessionWriter {
     /**
      * Merges another shard's records: the higher txnNumber wins, and equal ones combine their statements. Idempotent.
      *
-     * @param records up to about a thousand records, including their overflow results
+     * @param records up to about a thousand records, each with any subset of its results. Their part counts are ignored.
      */
     public void merge(List<SessionRecord> records, Operation operation) {
         if (records.isEmpty()) {
             return;
         }
         prepare(operation);
-        Map<RawDocument, SessionRecord> last = new LinkedHashMap<>();
-        records.forEach(record -> last.merge(record.lsid(), record, SessionWriter::united));
-        List<SessionRecord> remaining = List.copyOf(last.values());
+        List<SessionRecord> remaining = records;
         while (!remaining.isEmpty()) {
             remaining = isSuperseded(remaining.getFirst())
                     ? remaining.subList(1, remaining.size())
@@ -233,8 +236,10 @@ public final class SessionWriter {
             locks.session(records.getFirst().lsid(), operation);
             List<SessionRecord> locked = new ArrayList<>(List.of(records.getFirst()));
             List<SessionRecord> skipped = new ArrayList<>();
+            Set<RawDocument> seen = new HashSet<>(Set.of(records.getFirst().lsid()));
             records.subList(1, records.size())
-                    .forEach(record -> (locks.trySession(record.lsid()) ? locked : skipped).add(record));
+                    .forEach(record -> (seen.add(record.lsid()) && locks.trySession(record.lsid()) ? locked : skipped)
+                            .add(record));
             CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
             ChangeList changes = parts.changes();
             for (SessionRecord record : locked) {
@@ -244,10 +249,15 @@ public final class SessionWriter {
                 }
                 forgetCached(term, record.lsid());
                 Optional<SessionCache.Stored> stored = stored(collection, record.lsid());
-                Optional<SessionRecord> own =
-                        stored.map(SessionCache.Stored::record).map(this::whole);
-                SessionRecord next = own.map(mine -> united(mine, record)).orElse(record);
-                if (own.isEmpty() || !own.get().equals(next)) {
+                Optional<SessionRecord> own = stored.map(SessionCache.Stored::record);
+                SessionRecord next = united(
+                        term,
+                        own.filter(mine -> mine.number() >= record.number()).orElseGet(record::withoutResults),
+                        record);
+                if (!own.equals(Optional.of(next))) {
+                    if (next.isFull()) {
+                        next = ResultParts.append(parts, term, next, changes);
+                    }
                     var ignored = HeldSession.put(parts, term, collection, stored, next, changes);
                 }
             }
@@ -261,13 +271,13 @@ public final class SessionWriter {
         }
     }
 
-    private static SessionRecord united(SessionRecord mine, SessionRecord other) {
-        if (mine.number() != other.number()) {
-            return mine.number() > other.number() ? mine : other;
+    private SessionRecord united(Term term, SessionRecord mine, SessionRecord other) {
+        if (mine.number() > other.number()) {
+            return mine;
         }
         StatementResults results = new StatementResults();
         results.addAll(mine.runs());
-        results.addAll(other.runs());
+        results.addAll(overflow(term, mine).missing(other.runs()));
         Set<UUID> collections = new LinkedHashSet<>(mine.collections());
         collections.addAll(other.collections());
         return new SessionRecord(
@@ -275,7 +285,7 @@ public final class SessionWriter {
                 mine.number(),
                 Math.max(mine.wallMillis(), other.wallMillis()),
                 collections,
-                0,
+                mine.parts(),
                 results.toRuns(),
                 mine.committed() || other.committed());
     }
@@ -290,16 +300,6 @@ public final class SessionWriter {
         return view.find(TRANSACTIONS)
                 .flatMap(collection -> Lookup.byId(view, collection, id(lsid)))
                 .map(found -> SessionRecord.of(found.document()));
-    }
-
-    /** Adds a record's overflow results from the snapshot that it was read in. A later merge deletes them. */
-    public static SessionRecord whole(View view, SessionRecord record) {
-        return record.parts() == 0 ? record : record.whole(HeldSession.older(view, record));
-    }
-
-    /** Returns a record including its overflow results. The caller holds the session lock. */
-    private SessionRecord whole(SessionRecord record) {
-        return record.parts() == 0 ? record : record.whole(HeldSession.older(parts, record));
     }
 
     /**
@@ -327,7 +327,7 @@ public final class SessionWriter {
                     forgetCached(term, lsid);
                     SessionRecord record = stored.get().record();
                     if (record.wallMillis() < before) {
-                        HeldSession.dropParts(parts, record, changes);
+                        ResultParts.drop(parts, term, record, changes);
                         RawDocument raw = stored.get().raw();
                         changes.unbook(
                                 collection.get(),

@@ -45,7 +45,7 @@ public record SessionRecord(
             return statement >= first && statement - first < count;
         }
 
-        private int size() {
+        public int size() {
             return answer.size() + 32;
         }
     }
@@ -97,9 +97,8 @@ public record SessionRecord(
         return runs.size() > 1 && runs.stream().mapToInt(Run::size).sum() > RUNS_BYTES;
     }
 
-    /** The same with its runs put away in one more part. */
-    public SessionRecord emptied() {
-        return new SessionRecord(lsid, number, wallMillis, collections, parts + 1, List.of(), committed);
+    public SessionRecord withResults(int partCount, List<Run> results) {
+        return new SessionRecord(lsid, number, wallMillis, collections, partCount, results, committed);
     }
 
     /** Returns a record that only rejects earlier txnNumbers. */

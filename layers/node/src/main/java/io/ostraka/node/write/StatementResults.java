@@ -37,6 +37,25 @@ public final class StatementResults {
         }
     }
 
+    /** Removes the results of these runs' statements. */
+    public void removeAll(List<Run> removed) {
+        for (Run run : removed) {
+            splitAt(run.first());
+            splitAt(end(run));
+            runs.subMap(run.first(), true, (int) (end(run) - 1), true).clear();
+        }
+    }
+
+    private void splitAt(long boundary) {
+        if (boundary <= Integer.MAX_VALUE) {
+            int statement = (int) boundary;
+            runOf(statement).filter(run -> run.first() < statement).ifPresent(run -> {
+                runs.put(run.first(), new Run(run.first(), statement - run.first(), run.answer()));
+                runs.put(statement, new Run(statement, (int) (end(run) - statement), run.answer()));
+            });
+        }
+    }
+
     public Optional<RawDocument> find(int statement) {
         return runOf(statement).map(Run::answer);
     }

@@ -23,6 +23,7 @@ public final class Term {
     private final int firstIdent;
     private final WriteAttempts attempts;
     private final SessionCache sessions = new SessionCache();
+    private final PartIndexCache partIndexes = new PartIndexCache();
     private final WaitingEdits waiting = new WaitingEdits();
     private final UnsortedSeries unsortedSeries = new UnsortedSeries();
     private final AtomicLong lastMany = new AtomicLong();
@@ -73,6 +74,10 @@ public final class Term {
     /** The greatest ident of before: what is made in this leadership has a greater one. */
     public int firstIdent() {
         return firstIdent;
+    }
+
+    public PartIndexCache partIndexes() {
+        return partIndexes;
     }
 
     public UnsortedSeries unsortedSeries() {

@@ -15,7 +15,6 @@ import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -102,21 +101,16 @@ public abstract class CopyFeed {
             long after,
             int skip,
             CatchUpBatchSize size,
-            SentSessions sent,
             Deadline poll,
             Predicate<CatchUpBatch> isUrgent,
             Operation operation) {
         int maxBytes =
                 size.next(parts.limits().rowsBytes(), after, skip, parts.clock().nanos());
-        var requested = new SentSessions.Position(after, skip);
-        Map<RawDocument, Long> stored = sent.confirm(requested);
         long from = after;
         while (true) {
             CompletableFuture<Void> changed = nextChange();
-            ReadResult result = read(from, from == after ? skip : 0, maxBytes, stored);
-            CatchUpBatch batch = result.batch();
+            CatchUpBatch batch = read(from, from == after ? skip : 0, maxBytes);
             if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
-                sent.sending(requested, new SentSessions.Position(batch.upTo(), batch.skip()), result.largeSessions());
                 size.sent(batch.more(), parts.clock().nanos());
                 return batch;
             }
@@ -130,25 +124,21 @@ public abstract class CopyFeed {
         }
     }
 
-    private record ReadResult(CatchUpBatch batch, Map<RawDocument, Long> largeSessions) {}
-
-    private ReadResult read(long after, int skip, int maxBytes, Map<RawDocument, Long> storedSessions) {
+    private CatchUpBatch read(long after, int skip, int maxBytes) {
         // Writers that the critical section blocks keep their memory until this read has finished.
         Runnable unmark = RequestMemory.current().markLockHolder();
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
-            SessionFeed.OfRows records = sessions.new OfRows(view, storedSessions);
-            CatchUpBatch changes = OplogBatch.read(
+            return OplogBatch.read(
                             view,
                             uuid,
                             after,
                             skip,
                             maxBytes,
-                            records,
+                            sessions,
                             parts,
                             (batch, entry) -> translate(view, collection, entry, batch))
                     .finish(blockedAt());
-            return new ReadResult(changes, records.large());
         } finally {
             unmark.run();
         }

@@ -30,7 +30,7 @@ public abstract class CopyStream {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final MoverParts parts;
-    private final Optional<UUID> newUuid;
+    private final SessionIntake sessions;
     private final int maxFailures;
     /** Killed to stop the stream, which also ends a request that the donor is holding. */
     private final Operation fetching;
@@ -49,10 +49,10 @@ public abstract class CopyStream {
      */
     protected CopyStream(MoverParts parts, Optional<UUID> newUuid, int maxFailures) {
         this.parts = parts;
-        this.newUuid = newUuid;
         this.maxFailures = maxFailures;
         fetching = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
         pause = new Pause(parts.clock());
+        sessions = new SessionIntake(parts, newUuid, request -> call(request, fetching));
     }
 
     /** Sends a request to the donor. Clone requests can come from a second thread. */
@@ -139,7 +139,7 @@ public abstract class CopyStream {
     /** Merging is idempotent, so this position is not stored. */
     private void copySessions() {
         SessionBatch batch = SessionBatch.parse(call(sessionsRequest(sessionsAfter), fetching));
-        SessionIntake.merge(parts, batch.sessions(), newUuid);
+        sessions.merge(batch.sessions());
         sessionsAfter = batch.after().or(() -> sessionsAfter);
         sessionsCopied = batch.done();
     }
@@ -179,7 +179,7 @@ public abstract class CopyStream {
         CopyPosition from = position();
         CatchUpBatch batch = CatchUpBatch.parse(call(catchUpRequest(from), fetching));
         // The position is stored with the changes, so the session records must be written first.
-        SessionIntake.merge(parts, batch.sessions(), newUuid);
+        sessions.merge(batch.sessions());
         applyChanges(batch, from.advance(batch));
     }
 }

@@ -90,7 +90,6 @@ final class MigrationDonor {
     private final CloneBatchSize batchSize = new CloneBatchSize();
     private final CloneLimit cloneLimit = new CloneLimit();
     private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
-    private final SentSessions sentSessions = new SentSessions();
     private final CatchUpRounds rounds = new CatchUpRounds();
     private final CatchUpLag lag = new CatchUpLag();
     private final Pull pull = new Pull();
@@ -128,10 +127,6 @@ final class MigrationDonor {
 
     CatchUpBatchSize catchUpSize() {
         return catchUpSize;
-    }
-
-    SentSessions sentSessions() {
-        return sentSessions;
     }
 
     void recordCatchUp(CatchUpBatch batch) {

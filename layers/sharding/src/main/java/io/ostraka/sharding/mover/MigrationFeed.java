@@ -124,7 +124,6 @@ final class MigrationFeed extends CopyFeed {
                 request.after(),
                 request.skip(),
                 donation.catchUpSize(),
-                donation.sentSessions(),
                 poll,
                 batch -> {
                     donation.recordCatchUp(batch);
@@ -165,7 +164,7 @@ final class MigrationFeed extends CopyFeed {
                         .filter(update -> !Difference.mayChange(update, key.fields()))
                         .isPresent()) {
             if (wasIn) {
-                batch.addSession(row);
+                batch.addSession(header);
             }
             return;
         }
@@ -174,7 +173,7 @@ final class MigrationFeed extends CopyFeed {
         boolean isIn = is.map(range::contains).orElse(false);
         // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.
         if (isIn || wasIn || isNew) {
-            batch.addSession(row);
+            batch.addSession(header);
         }
         if (!isIn && !wasIn) {
             return;

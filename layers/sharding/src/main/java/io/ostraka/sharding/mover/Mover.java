@@ -24,6 +24,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
+import io.ostraka.sharding.protocol.SessionPartsRequest;
 import io.ostraka.sharding.shard.KnownPlacement;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -94,6 +95,10 @@ public final class Mover implements AutoCloseable {
                         .handleRaw((request, _) -> feed(request.plan())
                                 .sessions(request.afterRecord())
                                 .toRaw()),
+                CommandSpec.internal(
+                                SessionPartsRequest.NAME, CommandRequirements.Kind.CONTROL, SessionPartsRequest::parse)
+                        .handleRaw((request, _) ->
+                                SessionFeed.overflow(parts, request).toRaw()),
                 CommandSpec.internal(
                                 ReceiveFailedRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,

@@ -52,14 +52,14 @@ public final class OplogBatch {
             long after,
             int skip,
             int maxBytes,
-            SessionFeed.OfRows sessions,
+            SessionFeed sessions,
             MoverParts parts,
             BiConsumer<OplogBatch, OplogRow> translator) {
         MoveLimits limits = parts.limits();
         boolean maySplit =
                 DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.writes().format().getAsInt());
         try (OplogReader reader = new OplogReader(view, after + 1, skip)) {
-            OplogBatch batch = new OplogBatch(sessions);
+            OplogBatch batch = new OplogBatch(sessions.new OfRows(view));
             int scanned = 0;
             long time = after;
             for (Optional<OplogRow> next = reader.next(); next.isPresent(); next = reader.next()) {
@@ -85,7 +85,7 @@ public final class OplogBatch {
                 } else if (entry.header().kind() == OplogRow.Kind.NOOP
                         && entry.header().collection().equals(Optional.of(collection))) {
                     // An upsert that inserted on another shard left only its result here.
-                    batch.addSession(entry);
+                    batch.addSession(entry.header());
                 }
             }
             batch.upTo = Math.max(after, view.time());
@@ -127,8 +127,8 @@ public final class OplogBatch {
     }
 
     /** Adds the session record if the entry belongs to a retryable write. */
-    public void addSession(OplogRow entry) {
-        entry.header().statement().ifPresent(statement -> sessions.add(statement, entry.time()));
+    public void addSession(OplogRow.Header header) {
+        header.statement().ifPresent(sessions::add);
     }
 
     CatchUpBatch finish(long blockedAt) {

@@ -1,14 +1,19 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.session.ResultParts;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.SessionRecord.Run;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import io.ostraka.sharding.protocol.SessionPartsRequest;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
@@ -67,7 +72,48 @@ public final class SessionFeed {
     }
 
     private RawDocument encode(View view, SessionRecord record) {
-        return (toSelf ? record.withoutResults() : SessionWriter.whole(view, record)).toRaw();
+        if (toSelf) {
+            return record.withoutResults().toRaw();
+        }
+        if (record.parts() == 0
+                || DataFormat.SPLIT_SESSION_RECORDS.isAllowedIn(
+                        parts.writes().format().getAsInt())) {
+            return record.toRaw();
+        }
+        List<Run> overflow = new ArrayList<>();
+        for (int part = 0; part < record.parts(); part++) {
+            overflow.addAll(ResultParts.read(view, record, part));
+        }
+        return record.whole(overflow).toRaw();
+    }
+
+    /** Returns one batch of overflow results. A session that has moved on returns its later txnNumber instead. */
+    static SessionBatch overflow(MoverParts parts, SessionPartsRequest request) {
+        List<RawDocument> records = new ArrayList<>();
+        long bytesLeft = parts.limits().pageBytes();
+        try (View view = parts.views().open()) {
+            for (SessionPartsRequest.Range range : request.ranges()) {
+                // After this transient error the recipient fetches the records again.
+                SessionRecord record = new SessionWriter(parts.writes())
+                        .find(view, range.lsid())
+                        .filter(found -> found.number() > range.number()
+                                || (found.number() == range.number() && found.parts() >= range.to()))
+                        .orElseThrow(() -> ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                                "A session record has expired, or has not reached this member"));
+                List<Run> runs = new ArrayList<>();
+                int next = record.number() == range.number() ? range.from() : range.to();
+                while (next < range.to() && bytesLeft > 0) {
+                    List<Run> part = ResultParts.read(view, record, next++);
+                    runs.addAll(part);
+                    bytesLeft -= part.stream().mapToLong(Run::size).sum();
+                }
+                records.add(record.withResults(next, runs).toRaw());
+                if (bytesLeft <= 0) {
+                    break;
+                }
+            }
+        }
+        return new SessionBatch(records, Optional.empty(), bytesLeft > 0);
     }
 
     /** Those of the statements that made some rows, each once. One thread. */
@@ -78,13 +124,9 @@ public final class SessionFeed {
         /** The txnNumber of each record that lacks its results. */
         private final Map<RawDocument, Long> withoutResults = new HashMap<>();
 
-        private final Map<RawDocument, Long> stored;
-        private final Map<RawDocument, Long> large = new HashMap<>();
         private int bytes;
 
-        /** Omits the records that the recipient has {@code stored}; see {@link SentSessions}. */
-        OfRows(View view, Map<RawDocument, Long> stored) {
-            this.stored = stored;
+        public OfRows(View view) {
             this.view = view;
         }
 
@@ -92,11 +134,8 @@ public final class SessionFeed {
          * Adds the session's current record. If that has a later txnNumber, its results are left to the entries of that number,
          * because they can hold large documents.
          */
-        public void add(OplogRow.Statement statement, long time) {
+        public void add(OplogRow.Statement statement) {
             RawDocument lsid = statement.lsid();
-            if (time <= stored.getOrDefault(lsid, Long.MIN_VALUE)) {
-                return;
-            }
             if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
                 return;
             }
@@ -106,16 +145,9 @@ public final class SessionFeed {
                     withoutResults.put(lsid, record.number());
                 }
                 RawDocument raw = later ? record.withoutResults().toRaw() : encode(view, record);
-                if (raw.size() > SessionRecord.RUNS_BYTES) {
-                    large.put(record.lsid(), view.time());
-                }
                 sessions.put(lsid, raw);
                 bytes += raw.size();
             });
-        }
-
-        Map<RawDocument, Long> large() {
-            return large;
         }
 
         public int bytes() {

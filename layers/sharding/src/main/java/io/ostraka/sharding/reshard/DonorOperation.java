@@ -9,7 +9,6 @@ import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CloneBatchSize;
 import io.ostraka.sharding.mover.CloneLimit;
-import io.ostraka.sharding.mover.SentSessions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,7 +22,6 @@ final class DonorOperation {
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
     private final Map<ShardId, CatchUpBatchSize> catchUpSizes = new ConcurrentHashMap<>();
-    private final Map<ShardId, SentSessions> sentSessions = new ConcurrentHashMap<>();
     private final Map<ShardId, CatchUpLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
     private final CloneLimit cloneLimit = new CloneLimit();
@@ -60,10 +58,6 @@ final class DonorOperation {
 
     CatchUpBatchSize catchUpSize(ShardId recipient) {
         return catchUpSizes.computeIfAbsent(recipient, _ -> new CatchUpBatchSize());
-    }
-
-    SentSessions sentSessions(ShardId recipient) {
-        return sentSessions.computeIfAbsent(recipient, _ -> new SentSessions());
     }
 
     CatchUpLag lag(ShardId recipient) {

@@ -67,7 +67,6 @@ final class ReshardFeed extends CopyFeed {
                 after,
                 skip,
                 donor.catchUpSize(recipient),
-                donor.sentSessions(recipient),
                 poll,
                 batch -> batch.blockedAt() > after && batch.reachesCriticalSection(),
                 operation);
@@ -115,7 +114,7 @@ final class ReshardFeed extends CopyFeed {
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
     @Override
     protected void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
-        batch.addSession(entry);
+        batch.addSession(entry.header());
         if (OplogImages.isSuperseded(view.store(), collection.ident(), entry)) {
             return;
         }

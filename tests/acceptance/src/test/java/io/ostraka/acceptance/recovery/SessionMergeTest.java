@@ -7,15 +7,18 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.session.ResultParts;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.SessionRecord.Run;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -48,7 +51,7 @@ class SessionMergeTest {
     }
 
     @Test
-    void aSnapshotKeepsTheOverflowResultsThatAMergeDeletes(@TempDir Path root) {
+    void aMergeAppendsOnlyMissingResults(@TempDir Path root) {
         try (LocalMembers members = new LocalMembers()) {
             var node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
             String upsert = "{q: {_id: '#" + "x".repeat(5_000) + "'}, u: {$inc: {n: 1}}, upsert: true}";
@@ -63,13 +66,26 @@ class SessionMergeTest {
                     .first()));
             assertThat(stored.parts()).isOne();
             var parts = node.process().member().parts();
+            SessionWriter writer = new SessionWriter(parts);
+            Operation operation = Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000));
+            RawDocument result = RawDocument.of(BsonDocument.parse("{n: 1, _id: '" + "y".repeat(5_000) + "'}"));
+            SessionRecord received = stored.withResults(0, List.of(new Run(1, 3, result), new Run(5, 1, result)));
+            writer.merge(List.of(received, received), operation);
+            SessionRecord merged = writer.find(stored.lsid()).orElseThrow();
+            assertThat(merged).isEqualTo(stored.withResults(2, List.of()));
             try (View view = parts.views().open()) {
-                new SessionWriter(parts)
-                        .merge(
-                                List.of(stored.withoutResults().with(Map.of(), Optional.of(new UUID(0, 1)), 0)),
-                                Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000)));
-                assertThat(SessionWriter.whole(view, stored).runs()).hasSize(2);
+                assertThat(ResultParts.read(view, merged, 1))
+                        .containsExactly(new Run(2, 2, result), new Run(5, 1, result));
             }
+            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 100, id, operation)))
+                    .containsExactly(0, 1, 2, 3, 5);
+
+            writer.merge(
+                    List.of(record(stored.lsid(), 101)
+                            .withResults(0, List.of(new Run(4, 1, result), new Run(8, 1, result)))),
+                    operation);
+            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 101, id, operation)))
+                    .containsExactly(4, 8);
         }
     }
 

@@ -33,7 +33,6 @@ class LargeTransactionCatchUpTest {
     }
 
     @Test
-    @Tag("long")
     void aLargeSessionRecordIsNotSentWithEveryEntry(@TempDir Path directory) {
         try (SkewedCluster cluster = new SkewedCluster(directory);
                 ClientSession session = cluster.client("router0").startSession()) {
@@ -59,10 +58,34 @@ class LargeTransactionCatchUpTest {
             database.runCommand(session, bulk);
             new Admin(donor)
                     .run(
-                            "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['_shardsvrMoveRows'], failInternalCommands: true, blockConnection: true, blockTimeMS: 1}}");
+                            "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['_shardsvrMoveRows', '_shardsvrSessionParts'], failInternalCommands: true, blockConnection: true, blockTimeMS: 1}}");
             assertThat(moving.join()).containsEntry("ok", 1.0);
             assertThat(withholdOplog(donor, "off")).as("catch-up batches").isBetween(1L, 60L);
             database.runCommand(session, bulk);
+            assertThat(data.things().countDocuments(eq("runs", 1))).isEqualTo(100);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void resultsThatExceedAMessageFollowTheirDocuments(@TempDir Path directory) {
+        try (SkewedCluster cluster = new SkewedCluster(directory);
+                ClientSession session = cluster.client("router0").startSession()) {
+            ThreeShards data = ThreeShards.create(cluster.client("router0"));
+            var database = cluster.client("router0")
+                    .getDatabase(data.things().getNamespace().getDatabaseName());
+            Runnable upsert = () -> {
+                for (int i = 0; i < 100; i++) {
+                    database.runCommand(
+                            session,
+                            Document.parse("{update: 'things', txnNumber: NumberLong(1000), stmtIds: [" + i
+                                    + "], updates: [{q: {k: 1, _id: '" + i + "x".repeat(500_000)
+                                    + "'}, u: {$inc: {runs: 1}}, upsert: true}]}"));
+                }
+            };
+            upsert.run();
+            data.admin("{moveChunk: '@db.things', find: {k: 1}, to: 'shard1'}");
+            upsert.run();
             assertThat(data.things().countDocuments(eq("runs", 1))).isEqualTo(100);
         }
     }
