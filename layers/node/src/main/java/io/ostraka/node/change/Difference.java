@@ -32,7 +32,8 @@ public final class Difference {
     public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
         Difference difference = new Difference();
         RawBuilder builder = new RawBuilder(64);
-        if (!difference.walk("", before, after)) {
+        boolean reordered = !difference.walk("", before, after);
+        if (reordered) {
             builder.put(REORDERED, true);
         }
         put(builder, "s", difference.set);
@@ -40,7 +41,7 @@ public final class Difference {
         if (!difference.fresh.isEmpty()) {
             put(builder, "n", difference.fresh);
         }
-        if (difference.nested) {
+        if (difference.nested || reordered) {
             builder.put(UpdatedPaths.FIELD, UpdatedPaths.between(before, after, operators));
         }
         return builder.build();

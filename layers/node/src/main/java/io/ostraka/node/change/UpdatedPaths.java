@@ -74,15 +74,25 @@ public final class UpdatedPaths {
             remaining.putIfAbsent(field.name(), field.copy());
         }
         List<Child> changed = new ArrayList<>();
+        boolean sameValues = true;
+        boolean moved = false;
+        int previousOffset = 0;
         for (RawCursor field = after.cursor(); field.next(); ) {
             RawCursor old = remaining.remove(field.name());
-            if (old == null || !Difference.sameValue(old, field)) {
-                changed.add(new Child(new BsonString(field.name()), old, field.copy()));
+            int offset = old == null ? Integer.MAX_VALUE : old.nameOffset();
+            // As in MongoDB, a pipeline sets every field from the first one that is out of order.
+            moved |= targets.isEmpty() && offset < previousOffset;
+            previousOffset = offset;
+            boolean same = old != null && Difference.sameValue(old, field);
+            sameValues &= same;
+            if (moved || !same) {
+                changed.add(new Child(new BsonString(field.name()), moved ? null : old, field.copy()));
             }
         }
         remaining.keySet().forEach(name -> removed.add(extend(path, new BsonString(name))));
-        if (changed.isEmpty() && remaining.isEmpty() && !path.isEmpty()) {
+        if (sameValues && remaining.isEmpty() && !path.isEmpty()) {
             updated.add(path); // Only the field order changed.
+            return;
         }
         compareChildren(path, changed, targets);
     }
