@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -106,11 +107,14 @@ final class HttpLogins {
                     : new String[0];
             if (credentials.length == 2 && !credentials[1].isEmpty()) {
                 String[] name = credentials[0].split("/", 2);
+                QualifiedName user =
+                        name.length == 2 ? new QualifiedName(name[1], name[0]) : new QualifiedName(name[0], "admin");
                 PasswordLogin.logIn(
                         connection::run,
-                        name.length == 2 ? new QualifiedName(name[1], name[0]) : new QualifiedName(name[0], "admin"),
+                        user,
                         credentials[1],
-                        hashing::run);
+                        hash -> hashing.runInTurn(
+                                List.of(user, connection.client().connection().remoteAddress()), hash));
             } else if (header.isEmpty()
                     && connection.client().connection().certificateSubject().isPresent()) {
                 var _ = connection.run(

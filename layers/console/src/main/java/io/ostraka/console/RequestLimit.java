@@ -1,6 +1,8 @@
 package io.ostraka.console;
 
 import io.ostraka.core.error.ErrorCode;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -11,10 +13,27 @@ import org.jspecify.annotations.NullMarked;
 final class RequestLimit {
     private static final long QUEUE_TIMEOUT_SECONDS = 10;
 
+    private record SourceQueue(RequestLimit turn, int tasks) {}
+
     private final Semaphore permits;
+    private final Map<Object, SourceQueue> sources = new ConcurrentHashMap<>();
 
     RequestLimit(int concurrent) {
         permits = new Semaphore(concurrent, true);
+    }
+
+    /** Runs the tasks of equal sources one at a time, so that one source's backlog does not delay the others. */
+    <T> T runInTurn(Object source, Supplier<T> task) {
+        SourceQueue queue = sources.merge(
+                source,
+                new SourceQueue(new RequestLimit(1), 1),
+                (known, _) -> new SourceQueue(known.turn(), known.tasks() + 1));
+        try {
+            return queue.turn().run(() -> run(task));
+        } finally {
+            sources.computeIfPresent(
+                    source, (_, known) -> known.tasks() == 1 ? null : new SourceQueue(known.turn(), known.tasks() - 1));
+        }
     }
 
     <T> T run(Supplier<T> task) {
