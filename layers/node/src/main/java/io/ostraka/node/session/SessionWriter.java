@@ -38,7 +38,7 @@ import org.jspecify.annotations.NullMarked;
 /** Stores the session records from which retried writes get their original results. Thread-safe. */
 @NullMarked
 public final class SessionWriter {
-    /** A merge rewrites the stored results, which can be far larger than the records that it receives. */
+    /** A merge rewrites stored records, which can be far larger than the records that it receives. */
     private static final long MERGE_BATCH_BYTES = 4 << 20;
 
     private final WriteParts parts;

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,17 @@ public abstract class CopyFeed {
     protected abstract CompletableFuture<Void> nextChange();
 
     public SessionBatch sessions(Optional<RecordId> after) {
-        return sessions.batchAfter(after);
+        return aheadOfWriters(() -> sessions.batchAfter(after));
+    }
+
+    /** Runs a read that does not queue for the memory of writers, which they keep while a critical section blocks them. */
+    static <T> T aheadOfWriters(Supplier<T> read) {
+        Runnable unmark = RequestMemory.current().markLockHolder();
+        try {
+            return read.get();
+        } finally {
+            unmark.run();
+        }
     }
 
     protected final CloneBatch cloneBatch(Optional<BsonBinary> after, CloneBatchSize size) {
@@ -86,7 +97,7 @@ public abstract class CopyFeed {
         Collector batch = new Collector(
                 size.next(parts.limits().pageBytes(busy), parts.clock().nanos()));
         try (View view = parts.views().open()) {
-            boolean done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
+            boolean done = aheadOfWriters(() -> scan(view, collection(view), after.map(BsonBinary::getData), batch));
             return new CloneBatch(
                     batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
         }
@@ -125,11 +136,9 @@ public abstract class CopyFeed {
     }
 
     private CatchUpBatch read(long after, int skip, int maxBytes) {
-        // Writers that the critical section blocks keep their memory until this read has finished.
-        Runnable unmark = RequestMemory.current().markLockHolder();
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
-            return OplogBatch.read(
+            return aheadOfWriters(() -> OplogBatch.read(
                             view,
                             uuid,
                             after,
@@ -137,10 +146,8 @@ public abstract class CopyFeed {
                             maxBytes,
                             sessions,
                             parts,
-                            (batch, entry) -> translate(view, collection, entry, batch))
+                            (batch, entry) -> translate(view, collection, entry, batch)))
                     .finish(blockedAt());
-        } finally {
-            unmark.run();
         }
     }
 
