@@ -42,6 +42,13 @@ public final class RawCursor {
         return new RawCursor(this);
     }
 
+    /** Moves to the element that begins at this offset of {@link #array}. */
+    RawCursor seek(int elementOffset) {
+        nextAt = elementOffset;
+        next();
+        return this;
+    }
+
     /** Moves to the next element; false at the end. */
     public boolean next() {
         if (nextAt >= end) {

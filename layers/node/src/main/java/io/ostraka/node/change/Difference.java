@@ -1,5 +1,6 @@
 package io.ostraka.node.change;
 
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -20,17 +21,27 @@ public final class Difference {
     /** Present if top-level fields changed their order, which paths cannot express. A reordered subdocument is set whole. */
     public static final String REORDERED = "o";
 
+    /** Each nested path repeats its parents' names. Beyond this total, further subdocuments and arrays are set whole. */
+    static final int MAX_NESTED_PATH_BYTES = 1 << 20;
+
     private final List<String> set = new ArrayList<>();
     private final List<String> removed = new ArrayList<>();
     private final List<String> fresh = new ArrayList<>();
 
     private boolean nested;
 
-    private Difference() {}
+    private long nestedPathBytes;
+    private final FieldLookup oldFields;
+    private final FieldLookup newFields;
+
+    private Difference(RawDocument before, RawDocument after) {
+        oldFields = new FieldLookup(before);
+        newFields = new FieldLookup(after);
+    }
 
     /** The paths that differ. */
     public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
-        Difference difference = new Difference();
+        Difference difference = new Difference(before, after);
         RawBuilder builder = new RawBuilder(64);
         boolean reordered = !difference.walk("", before, after);
         if (reordered) {
@@ -79,23 +90,30 @@ public final class Difference {
         }
     }
 
-    /** Returns whether the remaining fields keep their order, and the new ones follow them. */
+    /** Returns false if paths cannot describe the change: fields moved, or nested paths exceed their limit. */
     private boolean walk(String prefix, RawDocument before, RawDocument after) {
         boolean ordered = true;
+        boolean sameNames = true;
         int previousOffset = 0;
         RawCursor old = before.cursor();
         boolean inStep = old.next();
         RawCursor now = after.cursor();
         while (now.next()) {
             // Most fields stand where they stood; only from the first that does not are they looked for.
-            RawCursor had = inStep && sameName(old, now) ? old : before.find(now.name());
+            boolean inPlace = inStep && sameName(old, now);
+            sameNames &= inPlace || !inStep;
+            RawCursor had = inPlace ? old : oldFields.find(before, now.name());
+            boolean changed = had == null || !sameValue(had, now);
+            if (changed && !reservePath(prefix, now)) {
+                return false;
+            }
             int offset = had == null ? Integer.MAX_VALUE : had.nameOffset();
             ordered &= offset >= previousOffset;
             previousOffset = offset;
             if (had == null) {
                 set.add(prefix + now.name());
                 fresh.add(prefix + now.name());
-            } else if (!sameValue(had, now)) {
+            } else if (changed) {
                 nested |= had.type() == now.type() && (now.isDocument() || now.isArray());
                 if (had.isDocument() && now.isDocument()) {
                     walkInto(prefix + now.name(), had.document(), now.document());
@@ -105,16 +123,30 @@ public final class Difference {
             }
             inStep = inStep && old.next();
         }
+        if (sameNames && !inStep) {
+            return ordered;
+        }
         old = before.cursor();
         while (old.next()) {
-            if (after.find(old.name()) == null) {
+            if (newFields.find(after, old.name()) == null) {
+                if (!reservePath(prefix, old)) {
+                    return false;
+                }
                 removed.add(prefix + old.name());
             }
         }
         return ordered;
     }
 
-    private static boolean sameName(RawCursor one, RawCursor other) {
+    private boolean reservePath(String prefix, RawCursor field) {
+        if (prefix.isEmpty()) {
+            return true;
+        }
+        nestedPathBytes += prefix.length() + field.nameLength();
+        return nestedPathBytes <= MAX_NESTED_PATH_BYTES;
+    }
+
+    static boolean sameName(RawCursor one, RawCursor other) {
         return Arrays.equals(
                 one.array(),
                 one.nameOffset(),

@@ -1,11 +1,14 @@
 package io.ostraka.node.change;
 
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -32,6 +35,8 @@ public final class UpdatedPaths {
     /** An array with more changed elements is reported whole, which limits the size of the oplog entry. */
     private static final int MAX_CHANGED_ELEMENTS = 1_000;
 
+    private static final int PART_OVERHEAD_BYTES = 8;
+
     /** A path that an operator writes. {@code appends} is true if it leaves existing array elements in place. */
     private record Target(List<String> parts, boolean appends, boolean push) {}
 
@@ -41,11 +46,18 @@ public final class UpdatedPaths {
     private final BsonArray removed = new BsonArray();
     private final BsonArray truncated = new BsonArray();
 
-    private UpdatedPaths() {}
+    private final FieldLookup oldFields;
+    private final FieldLookup newFields;
+    private long nestedPathBytes;
+
+    private UpdatedPaths(RawDocument before, RawDocument after) {
+        oldFields = new FieldLookup(before);
+        newFields = new FieldLookup(after);
+    }
 
     /** Compares two versions of a document. {@code operators} is empty for a pipeline update. */
     static BsonDocument between(RawDocument before, RawDocument after, RawDocument operators) {
-        UpdatedPaths paths = new UpdatedPaths();
+        UpdatedPaths paths = new UpdatedPaths(before, after);
         paths.compareDocuments(new BsonArray(), before, after, targets(operators));
         return new BsonDocument(UPDATED, paths.updated)
                 .append(REMOVED, paths.removed)
@@ -69,16 +81,17 @@ public final class UpdatedPaths {
     }
 
     private void compareDocuments(BsonArray path, RawDocument before, RawDocument after, List<Target> targets) {
-        Map<String, RawCursor> remaining = new LinkedHashMap<>();
-        for (RawCursor field = before.cursor(); field.next(); ) {
-            remaining.putIfAbsent(field.name(), field.copy());
-        }
         List<Child> changed = new ArrayList<>();
         boolean sameValues = true;
         boolean moved = false;
         int previousOffset = 0;
+        RawCursor parallel = before.cursor();
+        boolean sameNames = true;
         for (RawCursor field = after.cursor(); field.next(); ) {
-            RawCursor old = remaining.remove(field.name());
+            boolean hasOld = parallel.next();
+            boolean inPlace = hasOld && Difference.sameName(parallel, field);
+            sameNames &= inPlace || !hasOld;
+            RawCursor old = inPlace ? parallel : oldFields.find(before, field.name());
             int offset = old == null ? Integer.MAX_VALUE : old.nameOffset();
             // As in MongoDB, a pipeline sets every field from the first one that is out of order.
             moved |= targets.isEmpty() && offset < previousOffset;
@@ -86,10 +99,29 @@ public final class UpdatedPaths {
             boolean same = old != null && Difference.sameValue(old, field);
             sameValues &= same;
             if (moved || !same) {
-                changed.add(new Child(new BsonString(field.name()), moved ? null : old, field.copy()));
+                if (!reservePath(path, field)) {
+                    updated.add(path);
+                    return;
+                }
+                // A path leads to the first field of a name, so it cannot descend into a repeated one.
+                RawCursor first = newFields.find(after, field.name());
+                boolean repeated = first != null && first.nameOffset() != field.nameOffset();
+                changed.add(new Child(
+                        new BsonString(field.name()),
+                        moved || repeated || old == null ? null : old.copy(),
+                        field.copy()));
             }
         }
-        remaining.keySet().forEach(name -> removed.add(extend(path, new BsonString(name))));
+        Set<String> remaining = new LinkedHashSet<>();
+        for (RawCursor field = sameNames ? parallel : before.cursor(); field.next(); ) {
+            if (newFields.find(after, field.name()) == null
+                    && remaining.add(field.name())
+                    && !reservePath(path, field)) {
+                updated.add(path);
+                return;
+            }
+        }
+        remaining.forEach(name -> removed.add(extend(path, new BsonString(name))));
         if (sameValues && remaining.isEmpty() && !path.isEmpty()) {
             updated.add(path); // Only the field order changed.
             return;
@@ -99,6 +131,7 @@ public final class UpdatedPaths {
 
     private void compareArrays(BsonArray path, RawDocument before, RawDocument after, List<Target> targets) {
         int depth = path.size();
+        Map<String, List<Target>> byName = byPart(targets, depth);
         boolean assigned = targets.stream().anyMatch(target -> target.parts.size() == depth);
         List<Child> changed = new ArrayList<>();
         RawCursor old = before.cursor();
@@ -115,7 +148,11 @@ public final class UpdatedPaths {
                         && !assigned
                         && !targets.isEmpty()
                         && element.type() == BsonType.NULL
-                        && below(targets, depth, name).isEmpty();
+                        && below(byName, name).isEmpty();
+                if (!padding && !reservePath(path, element)) {
+                    updated.add(path);
+                    return;
+                }
                 if (!padding) {
                     changed.add(new Child(name, hasOld ? old.copy() : null, element.copy()));
                 }
@@ -147,7 +184,20 @@ public final class UpdatedPaths {
         compareChildren(path, changed, targets);
     }
 
+    /** Returns false if the parent must be reported whole, because nested paths have reached their limit. */
+    private boolean reservePath(BsonArray parent, RawCursor child) {
+        if (parent.isEmpty()) {
+            return true;
+        }
+        nestedPathBytes += child.nameLength();
+        for (BsonValue part : parent) {
+            nestedPathBytes += text(part).length() + PART_OVERHEAD_BYTES;
+        }
+        return nestedPathBytes <= Difference.MAX_NESTED_PATH_BYTES;
+    }
+
     private void compareChildren(BsonArray parent, List<Child> changed, List<Target> targets) {
+        Map<String, List<Target>> byName = byPart(targets, parent.size());
         for (Child child : changed) {
             BsonArray path = extend(parent, child.name);
             RawCursor before = child.before;
@@ -155,7 +205,7 @@ public final class UpdatedPaths {
                 updated.add(path);
                 continue;
             }
-            List<Target> inner = below(targets, parent.size(), child.name);
+            List<Target> inner = below(byName, child.name);
             if (inner.stream().anyMatch(target -> target.parts.size() == path.size() && !target.appends)) {
                 updated.add(path);
             } else if (before.isDocument()) {
@@ -166,13 +216,25 @@ public final class UpdatedPaths {
         }
     }
 
-    private static List<Target> below(List<Target> targets, int depth, BsonValue name) {
-        String text = text(name);
-        return targets.stream()
-                .filter(target -> target.parts.size() > depth)
-                .filter(target -> target.parts.get(depth).equals(text)
-                        || (name.isInt32() && target.parts.get(depth).startsWith("$")))
-                .toList();
+    /** Groups targets by their part at this depth. All positional operators are filed under {@code $}. */
+    private static Map<String, List<Target>> byPart(List<Target> targets, int depth) {
+        Map<String, List<Target>> groups = new HashMap<>();
+        for (Target target : targets) {
+            if (target.parts.size() > depth) {
+                String part = target.parts.get(depth);
+                groups.computeIfAbsent(part.startsWith("$[") ? "$" : part, _ -> new ArrayList<>())
+                        .add(target);
+            }
+        }
+        return groups;
+    }
+
+    private static List<Target> below(Map<String, List<Target>> byName, BsonValue name) {
+        List<Target> found = new ArrayList<>(byName.getOrDefault(text(name), List.of()));
+        if (name.isInt32()) {
+            found.addAll(byName.getOrDefault("$", List.of()));
+        }
+        return found;
     }
 
     /** Returns a field name or array position as it appears in a dotted path. */

@@ -1,5 +1,6 @@
 package io.ostraka.node.local;
 
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -23,7 +24,11 @@ final class UpdateEntry {
     private final Map<String, RawCursor> fresh = new LinkedHashMap<>();
     private final Map<String, UpdateEntry> within = new LinkedHashMap<>();
 
-    private UpdateEntry() {}
+    private final FieldLookup fields;
+
+    private UpdateEntry(FieldLookup fields) {
+        this.fields = fields;
+    }
 
     /**
      * @param paths of fields that changed, see {@link Difference}
@@ -33,7 +38,7 @@ final class UpdateEntry {
         if (paths.find("replace") != null || paths.find(Difference.REORDERED) != null) {
             return after;
         }
-        UpdateEntry entry = new UpdateEntry();
+        UpdateEntry entry = new UpdateEntry(new FieldLookup(after));
         Set<String> isNew = new HashSet<>(texts(paths, "n"));
         texts(paths, "s").forEach(path -> entry.set(path, after, isNew.contains(path)));
         texts(paths, "r").forEach(path -> entry.remove(path, after));
@@ -53,14 +58,14 @@ final class UpdateEntry {
     }
 
     private void set(String path, RawDocument document, boolean isNew) {
-        RawCursor whole = document.find(path);
+        RawCursor whole = fields.find(document, path);
         if (whole != null) {
             (isNew ? fresh : changed).put(path, whole);
             return;
         }
         // Names may have dots of their own: the shortest that is a document with the rest is meant.
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = document.find(path.substring(0, dot));
+            RawCursor outer = fields.find(document, path.substring(0, dot));
             if (outer != null && outer.isDocument()) {
                 inside(path.substring(0, dot)).set(path.substring(dot + 1), outer.document(), isNew);
                 return;
@@ -70,7 +75,7 @@ final class UpdateEntry {
 
     private void remove(String path, RawDocument document) {
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = document.find(path.substring(0, dot));
+            RawCursor outer = fields.find(document, path.substring(0, dot));
             if (outer != null && outer.isDocument()) {
                 inside(path.substring(0, dot)).remove(path.substring(dot + 1), outer.document());
                 return;
@@ -80,7 +85,7 @@ final class UpdateEntry {
     }
 
     private UpdateEntry inside(String field) {
-        return within.computeIfAbsent(field, _ -> new UpdateEntry());
+        return within.computeIfAbsent(field, _ -> new UpdateEntry(fields));
     }
 
     private RawDocument diff() {

@@ -2,6 +2,7 @@ package io.ostraka.node.watch;
 
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -176,10 +177,11 @@ final class ChangeEvents {
             return UpdateDescription.of(nested, after, spec.expanded());
         }
         RawBuilder description = new RawBuilder(256).openDocument("updatedFields");
+        FieldLookup fields = new FieldLookup(after);
         RawCursor path = paths.find("s").document().cursor();
         while (path.next()) {
             String name = path.string();
-            description.value(name, FieldNames.at(after, name));
+            description.value(name, FieldNames.at(fields, after, name));
         }
         description
                 .close()
@@ -187,7 +189,7 @@ final class ChangeEvents {
                 .openArray("truncatedArrays")
                 .close();
         if (spec.expanded()) {
-            description.put("disambiguatedPaths", FieldNames.ambiguous(paths, after));
+            description.put("disambiguatedPaths", FieldNames.ambiguous(fields, paths, after));
         }
         return description.build();
     }

@@ -1,5 +1,6 @@
 package io.ostraka.node.watch;
 
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -12,24 +13,24 @@ final class FieldNames {
     private FieldNames() {}
 
     /** The value at a path of fields that are there. */
-    static RawCursor at(RawDocument document, String path) {
+    static RawCursor at(FieldLookup fields, RawDocument document, String path) {
         RawDocument in = document;
-        List<String> names = names(document, path).orElseThrow();
+        List<String> names = names(fields, document, path).orElseThrow();
         for (String name : names.subList(0, names.size() - 1)) {
-            in = in.find(name).document();
+            in = fields.find(in, name).document();
         }
-        return in.find(names.getLast());
+        return fields.find(in, names.getLast());
     }
 
     /** The names a path consists of, where a field is there. */
-    private static Optional<List<String>> names(RawDocument document, String path) {
-        if (document.find(path) != null) {
+    private static Optional<List<String>> names(FieldLookup fields, RawDocument document, String path) {
+        if (fields.find(document, path) != null) {
             return Optional.of(List.of(path));
         }
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = document.find(path.substring(0, dot));
+            RawCursor outer = fields.find(document, path.substring(0, dot));
             if (outer != null && outer.isDocument()) {
-                Optional<List<String>> inner = names(outer.document(), path.substring(dot + 1));
+                Optional<List<String>> inner = names(fields, outer.document(), path.substring(dot + 1));
                 if (inner.isPresent()) {
                     List<String> names = new ArrayList<>(List.of(path.substring(0, dot)));
                     names.addAll(inner.get());
@@ -41,12 +42,12 @@ final class FieldNames {
     }
 
     /** The names of those paths of a {@link io.ostraka.node.change.Difference} that could be read in another way. */
-    static RawDocument ambiguous(RawDocument difference, RawDocument after) {
+    static RawDocument ambiguous(FieldLookup fields, RawDocument difference, RawDocument after) {
         RawBuilder all = new RawBuilder(64);
         RawCursor path = difference.find("s").document().cursor();
         while (path.next()) {
             String text = path.string();
-            List<String> names = names(after, text).orElseThrow();
+            List<String> names = names(fields, after, text).orElseThrow();
             boolean ambiguous = names.stream().anyMatch(name -> name.contains("."))
                     || names.size() > 1 && names.stream().anyMatch(FieldNames::isNumber);
             if (ambiguous) {

@@ -1,5 +1,6 @@
 package io.ostraka.node.watch;
 
+import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -19,10 +20,14 @@ import org.jspecify.annotations.NullMarked;
 final class UpdateDescription {
     private final BsonDocument ambiguous = new BsonDocument();
 
-    private UpdateDescription() {}
+    private final FieldLookup fields;
+
+    private UpdateDescription(RawDocument after) {
+        fields = new FieldLookup(after);
+    }
 
     static RawDocument of(BsonDocument paths, RawDocument after, boolean expanded) {
-        return new UpdateDescription().build(paths, after, expanded);
+        return new UpdateDescription(after).build(paths, after, expanded);
     }
 
     private RawDocument build(BsonDocument paths, RawDocument after, boolean expanded) {
@@ -59,7 +64,7 @@ final class UpdateDescription {
         return dotted;
     }
 
-    private static RawCursor valueAt(RawDocument document, BsonArray path) {
+    private RawCursor valueAt(RawDocument document, BsonArray path) {
         RawCursor value = child(document, path.getFirst());
         for (BsonValue part : path.subList(1, path.size())) {
             value = child(value.document(), part);
@@ -67,9 +72,9 @@ final class UpdateDescription {
         return value;
     }
 
-    private static RawCursor child(RawDocument parent, BsonValue part) {
+    private RawCursor child(RawDocument parent, BsonValue part) {
         if (part.isString()) {
-            return Objects.requireNonNull(parent.find(part.asString().getValue()));
+            return Objects.requireNonNull(fields.find(parent, part.asString().getValue()));
         }
         RawCursor element = parent.cursor();
         for (int i = 0; i <= part.asInt32().getValue(); i++) {

@@ -1,0 +1,40 @@
+package io.ostraka.core.bson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class FieldLookupTest {
+    private final Random random = new Random(1);
+
+    @Test
+    void agreesWithAScanOnRepeatedAndMissingNames() {
+        RawDocument root = fields().put("inner", fields().build()).build();
+        FieldLookup lookup = new FieldLookup(root);
+        for (RawDocument document : List.of(root, root.find("inner").document())) {
+            for (int i = 0; i < 1_000; i++) {
+                String name = name();
+                RawCursor found = lookup.find(document, name);
+                assertThat(found == null ? null : found.value()).isEqualTo(document.get(name));
+            }
+        }
+    }
+
+    private RawBuilder fields() {
+        RawBuilder document = new RawBuilder();
+        for (int i = 0; i < 300; i++) {
+            document.put(name(), i);
+        }
+        return document;
+    }
+
+    private String name() {
+        StringBuilder name = new StringBuilder();
+        random.ints(random.nextInt(5), 0, 4).forEach(letter -> name.append("ab.é".charAt(letter)));
+        return name.toString();
+    }
+}

@@ -1,0 +1,48 @@
+package io.ostraka.node.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@NullMarked
+class WideUpdateTest {
+    @Test
+    @Timeout(20)
+    void removingOneOfManyFieldsDoesNotTakeQuadraticTime() {
+        assertThat(between(nest("m", fields(0, 100_000)), nest("m", fields(1, 100_000)))
+                        .toBson())
+                .isEqualTo(BsonDocument.parse("{s: [], r: ['m.f0'], p: {s: [], r: [['m', 'f0']], t: []}}"));
+    }
+
+    @Test
+    void aLongParentNameIsNotRepeatedForEveryChild() {
+        String name = "x".repeat(10_000);
+        RawDocument full = nest(name, fields(0, 1_000));
+        RawDocument empty = nest(name, RawDocument.EMPTY);
+        BsonDocument whole =
+                BsonDocument.parse("{s: ['%s'], r: [], p: {s: [['%s']], r: [], t: []}}".formatted(name, name));
+        assertThat(between(full, empty).toBson()).isEqualTo(whole);
+        assertThat(between(empty, full).toBson()).isEqualTo(whole);
+    }
+
+    private static RawDocument between(RawDocument before, RawDocument after) {
+        return Difference.between(before, after, RawDocument.EMPTY);
+    }
+
+    private static RawDocument nest(String name, RawDocument value) {
+        return new RawBuilder().put(name, value).build();
+    }
+
+    private static RawDocument fields(int from, int to) {
+        RawBuilder document = new RawBuilder();
+        for (int i = from; i < to; i++) {
+            document.put("f" + i, i);
+        }
+        return document.build();
+    }
+}
