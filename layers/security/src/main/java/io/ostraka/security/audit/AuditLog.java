@@ -173,7 +173,14 @@ public final class AuditLog {
         boolean qualified = command.needs().scope() == CommandRequirements.Scope.NAMED_COLLECTION
                 || command.needs().scope() == CommandRequirements.Scope.NAMED_DATABASE
                 || NAMESPACE_COMMANDS.contains(command.name());
-        return qualified ? own.getValue() : fields.database() + "." + own.getValue();
+        if (qualified) {
+            return own.getValue();
+        }
+        // The value of a cluster command such as addShard is not a collection name.
+        return command.needs().scope() == CommandRequirements.Scope.CLUSTER
+                        && fields.database().equals("admin")
+                ? fields.database()
+                : fields.database() + "." + own.getValue();
     }
 
     public void record(String type, Client client, BsonDocument details, int result) {

@@ -320,6 +320,8 @@ class VisibilityTest {
                 .contains("shardCollection d.named");
         assertThat(events(router, "{renameCollection: 'd.named', to: 'd.renamed', $db: 'admin'}"))
                 .contains("renameCollection d.named");
+        assertThat(events(router, "{logApplicationMessage: 'text', $db: 'admin'}"))
+                .containsExactly("applicationMessage admin");
     }
 
     @Test
