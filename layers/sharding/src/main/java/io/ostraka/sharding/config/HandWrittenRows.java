@@ -64,7 +64,9 @@ final class HandWrittenRows {
     private void checkTags(CheckRowsRequest request) {
         List<BsonDocument> others = new ArrayList<>(services.store().find(Zones.TAGS, new BsonDocument()));
         Set<BsonValue> replaced = new HashSet<>(request.without());
-        others.removeIf(row -> replaced.contains(row.get("_id")));
+        // A retried insert finds its own documents. The _id index rejects any other insert of them.
+        Set<BsonDocument> written = new HashSet<>(request.rows());
+        others.removeIf(row -> replaced.contains(row.get("_id")) || written.contains(row));
         for (BsonDocument row : request.rows()) {
             boolean shaped = row.isString("ns")
                     && row.isDocument("min")

@@ -3,6 +3,9 @@ package io.ostraka.acceptance.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.UpdateOptions;
@@ -146,7 +149,18 @@ class CatalogByHandTest {
         admin.run("{shardCollection: 'byhand.things', key: {k: 1}}");
         admin.run("{addShardToZone: 'shard1', zone: 'byhand'}");
         try {
-            tags.insertOne(row("{k: 1}", "{k: 5}", "byhand"));
+            Document insert = new Document("insert", "tags")
+                    .append(
+                            "documents",
+                            List.of(row("{k: 1}", "{k: 5}", "byhand").append("_id", "retried")))
+                    .append("txnNumber", 1L);
+            try (MongoClient client = MongoClients.create(shared.cluster().connectionString());
+                    ClientSession session = client.startSession()) {
+                for (int attempt = 0; attempt < 2; attempt++) {
+                    assertThat(client.getDatabase("config").runCommand(session, insert))
+                            .containsEntry("n", 1);
+                }
+            }
             assertThat(refusal(tags, row("{k: 1}", "{k: 5}", "byhand"))).isEqualTo(178);
             List<Document> both = List.of(row("{k: 10}", "{k: 20}", "byhand"), row("{k: 15}", "{k: 30}", "byhand"));
             assertThat(code(() -> tags.insertMany(both))).isEqualTo(178);
