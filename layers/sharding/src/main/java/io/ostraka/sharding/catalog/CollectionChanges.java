@@ -101,17 +101,25 @@ public final class CollectionChanges {
                         "Collection '%s' is no longer tracked by the config servers", namespace));
     }
 
-    /** Takes the chunks and the zones' ranges of a tracked collection away. */
+    /** Deletes the chunks and zone ranges of a tracked collection. */
     private List<CatalogStore.Change> forgetting(Namespace namespace) {
+        List<CatalogStore.Change> changes = chunkDeletions(namespace);
+        for (BsonDocument tag : zoneRanges(namespace)) {
+            changes.add(new CatalogStore.Change.Delete("tags", tag.get("_id")));
+        }
+        return changes;
+    }
+
+    private List<CatalogStore.Change> chunkDeletions(Namespace namespace) {
         List<CatalogStore.Change> changes = new ArrayList<>();
         for (ChunkRow chunk : catalog.load(namespace).orElseThrow().rows()) {
             changes.add(new CatalogStore.Change.Delete(ClusterCatalog.CHUNKS, new BsonObjectId(chunk.id())));
         }
-        for (BsonDocument tag :
-                catalog.store().find("tags", new BsonDocument("ns", new BsonString(namespace.toString())))) {
-            changes.add(new CatalogStore.Change.Delete("tags", tag.get("_id")));
-        }
         return changes;
+    }
+
+    private List<BsonDocument> zoneRanges(Namespace namespace) {
+        return catalog.store().find("tags", new BsonDocument("ns", new BsonString(namespace.toString())));
     }
 
     /**
@@ -183,6 +191,21 @@ public final class CollectionChanges {
         catalog.lockedAll(List.of(from, to), () -> renameLocked(from, to, uuid, replaced, reservedOn));
     }
 
+    /** Rejects a rename to a name with zone ranges, unless both collections are unsharded and only the target has ranges. */
+    public void checkRenameTargetZones(Namespace from, Namespace to) {
+        if (!zoneRanges(to).isEmpty()
+                && (isSharded(from) || isSharded(to) || !zoneRanges(from).isEmpty())) {
+            throw ErrorCode.COMMAND_FAILED.because(
+                    "Can't rename to target collection %s because it must not have associated tags", to);
+        }
+    }
+
+    private boolean isSharded(Namespace namespace) {
+        return catalog.collection(namespace)
+                .filter(row -> !row.isUnsplittable())
+                .isPresent();
+    }
+
     private Void renameLocked(
             Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn) {
         Optional<UUID> target = catalog.collection(to).map(CollectionRow::uuid);
@@ -218,11 +241,15 @@ public final class CollectionChanges {
         if (target.isPresent()) {
             Reshardings.refuseUntilPlaced(catalog.store(), stored(to));
         }
+        checkRenameTargetZones(from, to);
         CollectionRow row = now.renamed(
                 to,
                 new Generation(catalog.ids().objectId(), catalog.store().tick()),
                 catalog.clock().wallMillis());
-        List<CatalogStore.Change> changes = target.isPresent() ? forgetting(to) : new ArrayList<>();
+        List<CatalogStore.Change> changes = target.isPresent() ? chunkDeletions(to) : new ArrayList<>();
+        for (BsonDocument range : zoneRanges(from)) {
+            changes.add(new CatalogStore.Change.Put("tags", range.clone().append("ns", new BsonString(to.toString()))));
+        }
         changes.addAll(List.of(
                 new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(from.toString())),
                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()),
@@ -386,8 +413,7 @@ public final class CollectionChanges {
                 stored.put("max", key.extendBound(chunk.max()));
                 changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, stored));
             }
-            for (BsonDocument zone :
-                    catalog.store().find("tags", new BsonDocument("ns", new BsonString(namespace.toString())))) {
+            for (BsonDocument zone : zoneRanges(namespace)) {
                 BsonDocument stored = zone.clone();
                 stored.put("min", key.completeBound(zone.getDocument("min")));
                 stored.put("max", key.completeBound(zone.getDocument("max")));

@@ -114,6 +114,34 @@ class PresplitTest {
         assertThat(admin.row("presplit.foreign")).isNull();
     }
 
+    @Test
+    void zoneRangesFollowARenameAndProtectItsTarget() {
+        zone("old", "{a: 1}", "{a: 2}", "presplit-one");
+        admin.run("{shardCollection: 'presplit.old', key: {a: 1}}");
+        admin.run("{shardCollection: 'presplit.other', key: {b: 1}}");
+        admin.run("{renameCollection: 'presplit.old', to: 'presplit.new'}");
+        assertThat(admin.refusal("{renameCollection: 'presplit.other', to: 'presplit.new', dropTarget: true}"))
+                .isEqualTo(125);
+        assertThat(zonedNamespaces()).containsExactly("presplit.new");
+    }
+
+    @Test
+    void outKeepsTheZoneRangesOfAMovedCollection() {
+        admin.run("{shardCollection: 'presplit.moved', key: {a: 1}}");
+        admin.run("{unshardCollection: 'presplit.moved', toShard: 'shard1'}");
+        zone("moved", "{_id: 1}", "{_id: 2}", "presplit-one");
+        admin.client()
+                .getDatabase("presplit")
+                .getCollection("moved")
+                .aggregate(List.of(new Document("$out", "moved")))
+                .toCollection();
+        assertThat(zonedNamespaces()).containsExactly("presplit.moved");
+    }
+
+    private Iterable<String> zonedNamespaces() {
+        return admin.config("tags").distinct("ns", Filters.regex("ns", "^presplit\\."), String.class);
+    }
+
     private List<String> ownersFrom(String country) {
         return admin.chunks("presplit.users").stream()
                 .filter(chunk -> country.equals(chunk.get("min", Document.class).get("country")))
