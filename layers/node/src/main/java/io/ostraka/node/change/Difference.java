@@ -24,6 +24,9 @@ public final class Difference {
     /** Each nested path repeats its parents' names. Beyond this total, further subdocuments and arrays are set whole. */
     static final int MAX_NESTED_PATH_BYTES = 1 << 20;
 
+    /** A short pipeline can move or remove every field, so its update of a wider document counts as a replacement. */
+    private static final int MAX_PIPELINE_FIELDS = 100_000;
+
     private final List<String> set = new ArrayList<>();
     private final List<String> removed = new ArrayList<>();
     private final List<String> fresh = new ArrayList<>();
@@ -41,6 +44,9 @@ public final class Difference {
 
     /** The paths that differ. */
     public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
+        if (operators.isEmpty() && (isTooWide(before) || isTooWide(after))) {
+            return REPLACEMENT;
+        }
         Difference difference = new Difference(before, after);
         RawBuilder builder = new RawBuilder(64);
         boolean reordered = !difference.walk("", before, after);
@@ -56,6 +62,14 @@ public final class Difference {
             builder.put(UpdatedPaths.FIELD, UpdatedPaths.between(before, after, operators));
         }
         return builder.build();
+    }
+
+    private static boolean isTooWide(RawDocument document) {
+        int fields = 0;
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            fields++;
+        }
+        return fields > MAX_PIPELINE_FIELDS;
     }
 
     /** Whether an update with this difference can have changed one of the paths. */

@@ -30,6 +30,11 @@ class WideUpdateTest {
         assertThat(between(empty, full).toBson()).isEqualTo(whole);
     }
 
+    @Test
+    void aPipelineUpdateOfAVeryWideDocumentIsAReplacement() {
+        assertThat(between(fields(0, 100_001), fields(0, 1))).isEqualTo(Difference.REPLACEMENT);
+    }
+
     private static RawDocument between(RawDocument before, RawDocument after) {
         return Difference.between(before, after, RawDocument.EMPTY);
     }
