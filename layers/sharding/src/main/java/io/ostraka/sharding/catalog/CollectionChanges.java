@@ -191,13 +191,19 @@ public final class CollectionChanges {
         catalog.lockedAll(List.of(from, to), () -> renameLocked(from, to, uuid, replaced, reservedOn));
     }
 
-    /** Rejects a rename to a name with zone ranges, unless both collections are unsharded and only the target has ranges. */
-    public void checkRenameTargetZones(Namespace from, Namespace to) {
-        if (!zoneRanges(to).isEmpty()
-                && (isSharded(from) || isSharded(to) || !zoneRanges(from).isEmpty())) {
-            throw ErrorCode.COMMAND_FAILED.because(
-                    "Can't rename to target collection %s because it must not have associated tags", to);
+    /** Ranges follow the collection, unless some were defined in advance for its new name. */
+    private List<CatalogStore.Change> renameZoneRanges(Namespace from, Namespace to, boolean replaces) {
+        List<CatalogStore.Change> changes = new ArrayList<>();
+        List<BsonDocument> source = zoneRanges(from);
+        List<BsonDocument> target = zoneRanges(to);
+        // $out replaces a moved collection by a rename.
+        boolean keepsTarget = replaces ? source.isEmpty() && !isSharded(from) && !isSharded(to) : !target.isEmpty();
+        if (!keepsTarget) {
+            target.forEach(range -> changes.add(new CatalogStore.Change.Delete("tags", range.get("_id"))));
+            source.forEach(range -> changes.add(
+                    new CatalogStore.Change.Put("tags", range.clone().append("ns", new BsonString(to.toString())))));
         }
+        return changes;
     }
 
     private boolean isSharded(Namespace namespace) {
@@ -241,15 +247,12 @@ public final class CollectionChanges {
         if (target.isPresent()) {
             Reshardings.refuseUntilPlaced(catalog.store(), stored(to));
         }
-        checkRenameTargetZones(from, to);
         CollectionRow row = now.renamed(
                 to,
                 new Generation(catalog.ids().objectId(), catalog.store().tick()),
                 catalog.clock().wallMillis());
         List<CatalogStore.Change> changes = target.isPresent() ? chunkDeletions(to) : new ArrayList<>();
-        for (BsonDocument range : zoneRanges(from)) {
-            changes.add(new CatalogStore.Change.Put("tags", range.clone().append("ns", new BsonString(to.toString()))));
-        }
+        changes.addAll(renameZoneRanges(from, to, target.isPresent()));
         changes.addAll(List.of(
                 new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(from.toString())),
                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()),

@@ -115,14 +115,17 @@ class PresplitTest {
     }
 
     @Test
-    void zoneRangesFollowARenameAndProtectItsTarget() {
+    void zoneRangesFollowARename() {
         zone("old", "{a: 1}", "{a: 2}", "presplit-one");
         admin.run("{shardCollection: 'presplit.old', key: {a: 1}}");
         admin.run("{shardCollection: 'presplit.other', key: {b: 1}}");
         admin.run("{renameCollection: 'presplit.old', to: 'presplit.new'}");
-        assertThat(admin.refusal("{renameCollection: 'presplit.other', to: 'presplit.new', dropTarget: true}"))
-                .isEqualTo(125);
         assertThat(zonedNamespaces()).containsExactly("presplit.new");
+        admin.run("{renameCollection: 'presplit.other', to: 'presplit.new', dropTarget: true}");
+        assertThat(zonedNamespaces()).isEmpty();
+        zone("prepared", "{b: 1}", "{b: 2}", "presplit-one");
+        admin.run("{renameCollection: 'presplit.new', to: 'presplit.prepared'}");
+        assertThat(zonedNamespaces()).containsExactly("presplit.prepared");
     }
 
     @Test

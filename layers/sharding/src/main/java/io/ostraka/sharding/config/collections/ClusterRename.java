@@ -100,7 +100,6 @@ final class ClusterRename {
                     "Source and destination collections must be on same shard: %s is on %s, %s on %s",
                     from.database(), primary(from), to.database(), primary(to));
         }
-        services.changes().checkRenameTargetZones(from, to);
         for (Namespace name : List.of(from, to)) {
             if (!isTracked(name) && CollectionLookup.isView(services, name, operation)) {
                 throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", name);
