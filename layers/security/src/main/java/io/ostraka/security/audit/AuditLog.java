@@ -39,6 +39,7 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("ACCESS");
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
     private static final int MAX_ARGUMENTS = 24;
+    private static final int MAX_TARGET_LENGTH = 255;
     private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
     /** The privileges of commands that reconfigure or disrupt a server without being writes. */
@@ -65,8 +66,15 @@ public final class AuditLog {
             Set.of("balancerStart", "balancerStop", "planCacheClearFilters", "planCacheSetFilter");
 
     /** Commands that take a full namespace, although their privilege is not declared on it. */
-    private static final Set<String> NAMESPACE_COMMANDS =
-            Set.of("cleanupOrphaned", "renameCollection", "untrackUnshardedCollection", "updateZoneKeyRange");
+    private static final Set<String> NAMESPACE_COMMANDS = Set.of(
+            "chunkMap",
+            "cleanupOrphaned",
+            "flushRouterConfig",
+            "keyHeatMap",
+            "renameCollection",
+            "shardKeyReport",
+            "untrackUnshardedCollection",
+            "updateZoneKeyRange");
 
     /** Event types that MongoDB does not name after the command. */
     private static final Map<String, String> TYPES = Map.of(
@@ -158,7 +166,14 @@ public final class AuditLog {
     }
 
     public void denial(Command<?> command, Fields fields, Client client) {
-        record("authCheck", client, describe(command, fields), ErrorCode.UNAUTHORIZED.number());
+        BsonDocument details = describe(command, fields);
+        // A denial has no arguments, so it names a target that is not part of the namespace, such as a shard.
+        if (fields.own() instanceof BsonString own
+                && own.getValue().length() <= MAX_TARGET_LENGTH
+                && namespace(command, fields).equals(fields.database())) {
+            details.put("subject", own);
+        }
+        record("authCheck", client, details, ErrorCode.UNAUTHORIZED.number());
     }
 
     private static BsonDocument describe(Command<?> command, Fields fields) {
@@ -167,7 +182,7 @@ public final class AuditLog {
     }
 
     private static String namespace(Command<?> command, Fields fields) {
-        if (!(fields.own() instanceof BsonString own) || own.getValue().length() > 255) {
+        if (!(fields.own() instanceof BsonString own) || own.getValue().length() > MAX_TARGET_LENGTH) {
             return fields.database();
         }
         boolean qualified = command.needs().scope() == CommandRequirements.Scope.NAMED_COLLECTION

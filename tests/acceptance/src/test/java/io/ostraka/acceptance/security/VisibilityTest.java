@@ -325,6 +325,18 @@ class VisibilityTest {
     }
 
     @Test
+    void theAuditLogNamesTheTargetOfADeniedClusterCommand() throws IOException {
+        MongoClient tenant = SERVERS.getLast().tenant;
+        assertThat(code(tenant, "{keyHeatMap: 'd.rows', $db: 'admin'}")).isEqualTo(13);
+        assertThat(code(tenant, "{removeShard: 'east', $db: 'admin'}")).isEqualTo(13);
+        assertThat(Files.readAllLines(cluster.auditLog))
+                .map(line -> Document.parse(line).get("param", Document.class))
+                .contains(
+                        Document.parse("{command: 'keyHeatMap', ns: 'd.rows'}"),
+                        Document.parse("{command: 'removeShard', ns: 'admin', subject: 'east'}"));
+    }
+
+    @Test
     void theAuditLogRecordsBalancerChanges() throws IOException {
         for (String command : List.of("balancerStart", "balancerStop")) {
             assertThat(events(SERVERS.getLast(), "{" + command + ": 1, $db: 'admin'}"))
