@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -191,19 +192,44 @@ public final class CollectionChanges {
         catalog.lockedAll(List.of(from, to), () -> renameLocked(from, to, uuid, replaced, reservedOn));
     }
 
-    /** Ranges follow the collection, unless some were defined in advance for its new name. */
-    private List<CatalogStore.Change> renameZoneRanges(Namespace from, Namespace to, boolean replaces) {
+    /** Ranges follow the collection, unless some were defined in advance for its new name and its shard key. */
+    private List<CatalogStore.Change> renameZoneRanges(CollectionRow collection, Namespace to, boolean replaces) {
         List<CatalogStore.Change> changes = new ArrayList<>();
-        List<BsonDocument> source = zoneRanges(from);
+        List<BsonDocument> source = zoneRanges(collection.namespace());
         List<BsonDocument> target = zoneRanges(to);
         // $out replaces a moved collection by a rename.
-        boolean keepsTarget = replaces ? source.isEmpty() && !isSharded(from) && !isSharded(to) : !target.isEmpty();
+        boolean keepsTarget = replaces
+                ? source.isEmpty() && collection.isUnsplittable() && !isSharded(to)
+                : source.isEmpty() || target.stream().anyMatch(range -> canApply(range, collection));
         if (!keepsTarget) {
             target.forEach(range -> changes.add(new CatalogStore.Change.Delete("tags", range.get("_id"))));
-            source.forEach(range -> changes.add(
-                    new CatalogStore.Change.Put("tags", range.clone().append("ns", new BsonString(to.toString())))));
+            for (BsonDocument range : source) {
+                // A client's _id may contain the old name, and would collide with that name's next range.
+                changes.add(new CatalogStore.Change.Delete("tags", range.get("_id")));
+                changes.add(new CatalogStore.Change.Put(
+                        "tags",
+                        range.clone()
+                                .append("_id", new BsonObjectId(catalog.ids().objectId()))
+                                .append("ns", new BsonString(to.toString()))));
+            }
         }
         return changes;
+    }
+
+    /** Whether a zone range fits the collection's shard key, or could after a refinement or shardCollection. */
+    private static boolean canApply(BsonDocument range, CollectionRow collection) {
+        try {
+            for (String edge : List.of("min", "max")) {
+                BsonDocument prefix = new BsonDocument();
+                range.getDocument(edge).entrySet().stream()
+                        .limit(collection.key().size())
+                        .forEach(field -> prefix.put(field.getKey(), field.getValue()));
+                var _ = collection.key().completeBound(prefix);
+            }
+            return true;
+        } catch (CommandException otherKey) {
+            return collection.isUnsplittable();
+        }
     }
 
     private boolean isSharded(Namespace namespace) {
@@ -252,7 +278,7 @@ public final class CollectionChanges {
                 new Generation(catalog.ids().objectId(), catalog.store().tick()),
                 catalog.clock().wallMillis());
         List<CatalogStore.Change> changes = target.isPresent() ? chunkDeletions(to) : new ArrayList<>();
-        changes.addAll(renameZoneRanges(from, to, target.isPresent()));
+        changes.addAll(renameZoneRanges(now, to, target.isPresent()));
         changes.addAll(List.of(
                 new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(from.toString())),
                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()),

@@ -141,6 +141,33 @@ class PresplitTest {
         assertThat(zonedNamespaces()).containsExactly("presplit.moved");
     }
 
+    @Test
+    void rangesOnAnotherKeyDoNotReplaceThoseOfARenamedCollection() {
+        zone("old", "{a: 1}", "{a: 2}", "presplit-one");
+        zone("new", "{b: 1}", "{b: 2}", "presplit-two");
+        admin.run("{shardCollection: 'presplit.old', key: {a: 1}}");
+        admin.run("{renameCollection: 'presplit.old', to: 'presplit.new'}");
+        assertThat(zonesOf("new")).containsExactly("presplit-one");
+        zone("refined", "{a: 1, b: 1}", "{a: 2, b: 1}", "presplit-two");
+        admin.run("{renameCollection: 'presplit.new', to: 'presplit.refined'}");
+        assertThat(zonesOf("refined")).containsExactly("presplit-two");
+    }
+
+    @Test
+    void aRenameFreesTheIdOfAnInsertedRange() {
+        Document range = Document.parse(
+                "{_id: {ns: 'presplit.old', min: {a: 1}}, ns: 'presplit.old', min: {a: 1}, max: {a: 2}, tag: 'presplit-one'}");
+        admin.config("tags").insertOne(range);
+        admin.run("{shardCollection: 'presplit.old', key: {a: 1}}");
+        admin.run("{renameCollection: 'presplit.old', to: 'presplit.new'}");
+        admin.config("tags").insertOne(range);
+        assertThat(zonedNamespaces()).containsExactlyInAnyOrder("presplit.old", "presplit.new");
+    }
+
+    private Iterable<String> zonesOf(String collection) {
+        return admin.config("tags").distinct("tag", Filters.eq("ns", "presplit." + collection), String.class);
+    }
+
     private Iterable<String> zonedNamespaces() {
         return admin.config("tags").distinct("ns", Filters.regex("ns", "^presplit\\."), String.class);
     }
