@@ -17,8 +17,10 @@ import io.ostraka.query.filter.FilterFailure;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.schema.DetailBudget;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -158,11 +160,14 @@ public final class Validators {
 
     private void refuse(CollectionEntry collection, Compiled validator, RawDocument document) {
         BsonValue id = document.get("_id");
-        BsonDocument info = new BsonDocument("failingDocumentId", id == null ? BsonNull.VALUE : id)
-                .append(
-                        "details",
-                        FilterFailure.of(
-                                validator.filter(), document, contexts.get().with(validator.collation())));
+        DetailBudget budget = new DetailBudget();
+        BsonDocument details =
+                FilterFailure.of(validator.filter(), document, contexts.get().with(validator.collation()), budget);
+        BsonDocument info = new BsonDocument("failingDocumentId", id == null ? BsonNull.VALUE : id);
+        if (budget.isTruncated()) {
+            info.append("truncated", BsonBoolean.TRUE);
+        }
+        info.append("details", details);
         if (is(collection, "validationAction", "warn")) {
             LogEvent.log(
                     LOG.atWarn(),

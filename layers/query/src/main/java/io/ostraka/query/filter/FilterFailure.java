@@ -1,12 +1,15 @@
 package io.ostraka.query.filter;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.schema.DetailBudget;
 import io.ostraka.query.schema.SchemaFailure;
+import io.ostraka.query.schema.SchemaTest;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +29,17 @@ public final class FilterFailure {
 
     private final RawDocument document;
     private final RunContext context;
+    private final DetailBudget budget;
 
-    private FilterFailure(RawDocument document, RunContext context) {
+    private FilterFailure(RawDocument document, RunContext context, DetailBudget budget) {
         this.document = document;
         this.context = context;
+        this.budget = budget;
     }
 
     /** The reason; {@code filter} must not match. */
-    public static BsonDocument of(Filter filter, RawDocument document, RunContext context) {
-        return new FilterFailure(document, context).failed(filter);
+    public static BsonDocument of(Filter filter, RawDocument document, RunContext context, DetailBudget budget) {
+        return new FilterFailure(document, context, budget).failed(filter);
     }
 
     private boolean matches(Filter filter) {
@@ -55,7 +60,8 @@ public final class FilterFailure {
                 named("$text")
                         .append("specifiedAs", new BsonDocument("$text", text.source()))
                         .append("reason", new BsonString("text search did not match"));
-            case Filter.Schema(var schema, var unused) -> SchemaFailure.of(schema, document);
+            case Filter.Schema(var schema, var unused) ->
+                new SchemaFailure(new SchemaTest(context.interruption()::check), budget).describe(schema, document);
             case Filter.Expr expr ->
                 named("$expr")
                         .append("specifiedAs", new BsonDocument("$expr", expr.source()))
@@ -76,9 +82,11 @@ public final class FilterFailure {
     private BsonArray clauses(List<Filter> filters, boolean wanted) {
         BsonArray clauses = new BsonArray();
         for (int i = 0; i < filters.size(); i++) {
-            if (matches(filters.get(i)) == wanted) {
+            context.interruption().check();
+            Filter filter = filters.get(i);
+            if (matches(filter) == wanted) {
                 BsonDocument clause = new BsonDocument("index", new BsonInt32(i));
-                clauses.add(clause.append("details", wanted ? held(filters.get(i)) : failed(filters.get(i))));
+                budget.add(clauses, () -> clause.append("details", wanted ? held(filter) : failed(filter)));
             }
         }
         return clauses;
@@ -115,7 +123,7 @@ public final class FilterFailure {
                             .toList());
             return named("$not").append("details", held(inner));
         }
-        List<BsonValue> values = values(field.path());
+        List<RawCursor> values = values(field.path());
         BsonDocument told = named(name(test)).append("specifiedAs", FilterPrinter.print(field));
         if (values.isEmpty() && !(test instanceof ValueTest.Exists)) {
             return told.append("reason", new BsonString("field was missing"));
@@ -123,16 +131,23 @@ public final class FilterFailure {
         told.append("reason", new BsonString(reason(test)));
         consider(told, values);
         if (test instanceof ValueTest.TypeIs && values.size() == 1) {
-            told.append("consideredType", new BsonString(Values.typeName(values.getFirst())));
+            told.append(
+                    "consideredType",
+                    new BsonString(Values.typeName(values.getFirst().type())));
         }
         return told;
     }
 
-    private static void consider(BsonDocument told, List<BsonValue> values) {
+    private void consider(BsonDocument told, List<RawCursor> values) {
+        if (!budget.tryReserve(values.stream().mapToLong(Decoding::heapBytes).sum())) {
+            return;
+        }
         if (values.size() == 1) {
-            told.append("consideredValue", values.getFirst());
+            told.append("consideredValue", values.getFirst().value());
         } else if (!values.isEmpty()) {
-            told.append("consideredValues", new BsonArray(values));
+            told.append(
+                    "consideredValues",
+                    new BsonArray(values.stream().map(RawCursor::value).toList()));
         }
     }
 
@@ -157,13 +172,13 @@ public final class FilterFailure {
     }
 
     /** The values a path leads to, arrays whole. */
-    private List<BsonValue> values(FieldPath path) {
-        List<BsonValue> values = new ArrayList<>();
+    private List<RawCursor> values(FieldPath path) {
+        List<RawCursor> values = new ArrayList<>();
         boolean unused = PathWalk.any(document, path, new PathWalk.CursorTest() {
             @Override
             public boolean test(RawCursor valueOrNull) {
                 if (valueOrNull != null) {
-                    values.add(valueOrNull.value());
+                    values.add(valueOrNull.copy());
                 }
                 return values.size() >= CONSIDERED_MAX;
             }

@@ -1,11 +1,12 @@
 package io.ostraka.query.schema;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.schema.SchemaTest.Subject;
 import io.ostraka.query.schema.SchemaTest.Value;
 import io.ostraka.query.value.Values;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 
 /**
@@ -22,27 +24,30 @@ import org.bson.BsonValue;
  * shows, so it is asked only when a document was refused.
  */
 public final class SchemaFailure {
-    /** Repeats matches that have already finished once, so it needs no deadline. */
-    private static final SchemaTest MATCHER = new SchemaTest(Thread::yield);
+    private final SchemaTest matcher;
+    private final DetailBudget budget;
 
-    private SchemaFailure() {}
+    public SchemaFailure(SchemaTest matcher, DetailBudget budget) {
+        this.matcher = matcher;
+        this.budget = budget;
+    }
 
     /**
      * The broken rules of a whole document.
      *
      * @return {@code {operatorName: "$jsonSchema", title?, description?, schemaRulesNotSatisfied: [rule ...]}}
      */
-    public static BsonDocument of(Schema schema, RawDocument document) {
+    public BsonDocument describe(Schema schema, RawDocument document) {
         BsonDocument failure = new BsonDocument("operatorName", new BsonString("$jsonSchema"));
         failure.putAll(schema.annotations());
         return failure.append("schemaRulesNotSatisfied", rules(schema, Subject.of(document)));
     }
 
-    private static BsonArray rules(Schema schema, Subject subject) {
+    private BsonArray rules(Schema schema, Subject subject) {
         BsonArray broken = new BsonArray();
         for (Schema.Rule rule : schema.rules()) {
-            if (!MATCHER.meets(rule, subject)) {
-                broken.add(rule(rule, subject));
+            if (!matcher.meets(rule, subject)) {
+                budget.add(broken, () -> rule(rule, subject));
             }
         }
         return broken;
@@ -58,23 +63,22 @@ public final class SchemaFailure {
                 .append("reason", new BsonString(reason));
     }
 
-    private static BsonDocument rule(Schema.Rule rule, Subject subject) {
+    private BsonDocument rule(Schema.Rule rule, Subject subject) {
         return switch (rule) {
             case Schema.TypeIs(var unused, var types, var source) ->
-                specified(rule, source, "type did not match")
-                        .append("consideredValue", subject.value())
-                        .append("consideredType", new BsonString(Values.typeName(subject.value())));
+                withValue(specified(rule, source, "type did not match"), subject)
+                        .append(
+                                "consideredType",
+                                new BsonString(Values.typeName(BsonType.findByValue(subject.type()))));
             case Schema.Among(var values) ->
-                specified(rule, new BsonArray(values), "value was not found in enum")
-                        .append("consideredValue", subject.value());
+                withValue(specified(rule, new BsonArray(values), "value was not found in enum"), subject);
             case Schema.Bound bound -> bound(bound, subject);
             case Schema.MultipleOf(var divisor) ->
-                specified(rule, divisor, "considered value is not a multiple of the specified value")
-                        .append("consideredValue", subject.value());
+                withValue(
+                        specified(rule, divisor, "considered value is not a multiple of the specified value"), subject);
             case Schema.Size size -> size(size, subject);
             case Schema.Matches(var source, var unused) ->
-                specified(rule, new BsonString(source), "regular expression did not match")
-                        .append("consideredValue", subject.value());
+                withValue(specified(rule, new BsonString(source), "regular expression did not match"), subject);
             case Schema.Required(var names) ->
                 named(rule)
                         .append("specifiedAs", new BsonDocument("required", strings(names)))
@@ -97,97 +101,104 @@ public final class SchemaFailure {
             case Schema.OneOf(var schemas) -> oneOf(rule, schemas, subject);
             case Schema.Not(var unused) -> named(rule).append("reason", new BsonString("child expression matched"));
             case Schema.Encrypted() ->
-                named(rule)
-                        .append("reason", new BsonString("value was not encrypted"))
-                        .append("consideredValue", subject.value());
+                withValue(named(rule).append("reason", new BsonString("value was not encrypted")), subject);
         };
+    }
+
+    private BsonDocument withValue(BsonDocument failure, Subject subject) {
+        QueryMemory.current().checkInterrupted();
+        long bytes = subject.isObject()
+                ? Decoding.heapBytes(subject.document(), false)
+                : Decoding.heapBytes(subject.cursor());
+        return budget.tryReserve(bytes) ? failure.append("consideredValue", subject.value()) : failure;
     }
 
     private static BsonArray strings(List<String> texts) {
         return new BsonArray(texts.stream().map(BsonString::new).toList());
     }
 
-    private static List<String> missing(List<String> names, RawDocument document) {
+    private List<String> missing(List<String> names, RawDocument document) {
         return names.stream()
-                .filter(name -> !new PropertyPath(document, name).exists())
+                .filter(name -> {
+                    QueryMemory.checkInterruptedBefore(names.size());
+                    return !new PropertyPath(document, name).exists();
+                })
                 .toList();
     }
 
-    private static BsonDocument bound(Schema.Bound bound, Subject subject) {
+    private BsonDocument bound(Schema.Bound bound, Subject subject) {
         BsonDocument as = new BsonDocument(bound.keyword(), bound.bound());
         if (bound.exclusive()) {
             as.append(
                     bound.end() == Schema.End.LEAST ? "exclusiveMinimum" : "exclusiveMaximum",
                     org.bson.BsonBoolean.TRUE);
         }
-        return named(bound)
-                .append("specifiedAs", as)
-                .append("reason", new BsonString("comparison failed"))
-                .append("consideredValue", subject.value());
+        return withValue(
+                named(bound).append("specifiedAs", as).append("reason", new BsonString("comparison failed")), subject);
     }
 
-    private static BsonDocument size(Schema.Size size, Subject subject) {
+    private BsonDocument size(Schema.Size size, Subject subject) {
         BsonValue as = new BsonInt64(size.bound());
         return switch (size.count()) {
-            case CHARACTERS ->
-                specified(size, as, "specified string length was not satisfied")
-                        .append("consideredValue", subject.value());
-            case ITEMS ->
-                specified(size, as, "array did not match specified length").append("consideredValue", subject.value());
+            case CHARACTERS -> withValue(specified(size, as, "specified string length was not satisfied"), subject);
+            case ITEMS -> withValue(specified(size, as, "array did not match specified length"), subject);
             case PROPERTIES ->
                 specified(size, as, "specified number of properties was not satisfied")
                         .append("numberOfProperties", new BsonInt32(SchemaTest.size(subject.document())));
         };
     }
 
-    private static BsonDocument properties(Schema.Properties properties, RawDocument document) {
+    private BsonDocument properties(Schema.Properties properties, RawDocument document) {
         BsonArray broken = new BsonArray();
         properties.schemas().forEach((name, schema) -> {
+            QueryMemory.checkInterruptedBefore(properties.schemas().size());
             RawCursor found = document.find(name);
             PropertyPath path = new PropertyPath(document, name);
-            if (found != null && !MATCHER.meets(schema, Subject.of(found))) {
-                broken.add(property(name, schema, found));
-            } else if (!MATCHER.meetsIfPresent(schema, path)) {
+            if (found != null && !matcher.meets(schema, Subject.of(found))) {
+                budget.add(broken, () -> property(name, schema, found));
+            } else if (!matcher.meetsIfPresent(schema, path)) {
                 // Reports the first value that fails.
                 var _ = path.anyMatch(value ->
-                        !MATCHER.meets(schema, Subject.of(value)) && broken.add(property(name, schema, value)));
+                        !matcher.meets(schema, Subject.of(value)) && broken.add(property(name, schema, value)));
             }
         });
         return named(properties).append("propertiesNotSatisfied", broken);
     }
 
-    private static BsonDocument property(String name, Schema schema, RawCursor found) {
+    private BsonDocument property(String name, Schema schema, RawCursor found) {
         BsonDocument property = new BsonDocument("propertyName", new BsonString(name));
         property.putAll(schema.annotations());
         return property.append("details", rules(schema, Subject.of(found)));
     }
 
-    private static BsonDocument patterns(Schema.PatternProperties patterns, RawDocument document) {
+    private BsonDocument patterns(Schema.PatternProperties patterns, RawDocument document) {
         BsonArray broken = new BsonArray();
         RawCursor field = document.cursor();
         while (field.next()) {
             for (Schema.Named each : patterns.named()) {
-                if (MATCHER.isNamed(each.pattern(), field) && !MATCHER.meets(each.schema(), Subject.of(field))) {
-                    BsonDocument property = property(field.name(), each.schema(), field);
-                    BsonValue details = property.remove("details");
-                    broken.add(property.append("regexMatched", new BsonString(each.source()))
-                            .append("details", details));
+                if (matcher.isNamed(each.pattern(), field) && !matcher.meets(each.schema(), Subject.of(field))) {
+                    budget.add(broken, () -> {
+                        BsonDocument property = property(field.name(), each.schema(), field);
+                        BsonValue details = property.remove("details");
+                        return property.append("regexMatched", new BsonString(each.source()))
+                                .append("details", details);
+                    });
                 }
             }
         }
         return named(patterns).append("details", broken);
     }
 
-    private static BsonDocument additional(Schema.AdditionalProperties rule, RawDocument document) {
-        List<String> names = new ArrayList<>();
+    private BsonDocument additional(Schema.AdditionalProperties rule, RawDocument document) {
+        BsonArray names = new BsonArray();
         RawCursor field = document.cursor();
         while (field.next()) {
-            if (!MATCHER.isAdditional(rule, field)) {
+            if (!matcher.isAdditional(rule, field)) {
                 continue;
             }
             if (rule.schema().isEmpty()) {
-                names.add(field.name());
-            } else if (!MATCHER.meets(rule.schema().get(), Subject.of(field))) {
+                budget.add(names, () -> new BsonString(field.name()));
+            } else if (!matcher.meets(rule.schema().get(), Subject.of(field))) {
                 return named(rule)
                         .append(
                                 "reason",
@@ -198,13 +209,14 @@ public final class SchemaFailure {
         }
         return named(rule)
                 .append("specifiedAs", new BsonDocument("additionalProperties", org.bson.BsonBoolean.FALSE))
-                .append("additionalProperties", strings(names));
+                .append("additionalProperties", names);
     }
 
-    private static BsonDocument dependencies(Schema.Dependencies dependencies, Subject subject) {
+    private BsonDocument dependencies(Schema.Dependencies dependencies, Subject subject) {
         BsonArray failing = new BsonArray();
         dependencies.byField().forEach((field, dependency) -> {
-            if (!new PropertyPath(subject.document(), field).exists() || MATCHER.meets(dependency, subject)) {
+            QueryMemory.checkInterruptedBefore(dependencies.byField().size());
+            if (!new PropertyPath(subject.document(), field).exists() || matcher.meets(dependency, subject)) {
                 return;
             }
             BsonDocument entry = new BsonDocument("conditionalProperty", new BsonString(field));
@@ -218,24 +230,27 @@ public final class SchemaFailure {
         return named(dependencies).append("failingDependencies", failing);
     }
 
-    private static BsonDocument duplicate(Schema.Rule rule, Subject subject) {
-        Set<Value> seen = new HashSet<>();
-        BsonValue twice = subject.value().asArray().stream()
-                .filter(value -> !seen.add(Value.of(value)))
-                .findFirst()
-                .orElseThrow();
-        return specified(rule, org.bson.BsonBoolean.TRUE, "found a duplicate item")
-                .append("consideredValue", subject.value())
-                .append("duplicatedValue", twice);
+    private BsonDocument duplicate(Schema.Rule rule, Subject subject) {
+        BsonDocument failure = withValue(specified(rule, org.bson.BsonBoolean.TRUE, "found a duplicate item"), subject);
+        if (failure.get("consideredValue") instanceof BsonArray items) {
+            Set<Value> seen = new HashSet<>();
+            failure.append(
+                    "duplicatedValue",
+                    items.stream()
+                            .filter(value -> !seen.add(Value.of(value)))
+                            .findFirst()
+                            .orElseThrow());
+        }
+        return failure;
     }
 
     /** The first item that breaks its schema: that of its place, or the one for all. */
-    private static BsonDocument item(
+    private BsonDocument item(
             Schema.Rule rule, int from, List<Schema> schemas, Optional<Schema> all, RawDocument array) {
         RawCursor item = array.cursor();
         for (int i = 0; item.next(); i++) {
             Schema schema = all.orElse(i < schemas.size() ? schemas.get(i) : null);
-            if (i >= from && schema != null && !MATCHER.meets(schema, Subject.of(item))) {
+            if (i >= from && schema != null && !matcher.meets(schema, Subject.of(item))) {
                 BsonDocument failure =
                         named(rule).append("reason", new BsonString("At least one item did not match the sub-schema"));
                 failure.putAll(schema.annotations());
@@ -245,21 +260,21 @@ public final class SchemaFailure {
         throw new IllegalStateException("a broken rule about items is broken by one");
     }
 
-    private static BsonArray itemsFrom(int from, RawDocument array) {
+    private BsonArray itemsFrom(int from, RawDocument array) {
         BsonArray items = new BsonArray();
         RawCursor item = array.cursor();
         for (int i = 0; item.next(); i++) {
-            if (i >= from) {
+            if (i >= from && budget.tryReserve(Decoding.heapBytes(item))) {
                 items.add(item.value());
             }
         }
         return items;
     }
 
-    private static BsonArray broken(List<Schema> schemas, Subject subject) {
+    private BsonArray broken(List<Schema> schemas, Subject subject) {
         BsonArray broken = new BsonArray();
         for (int i = 0; i < schemas.size(); i++) {
-            if (!MATCHER.meets(schemas.get(i), subject)) {
+            if (!matcher.meets(schemas.get(i), subject)) {
                 BsonDocument entry = new BsonDocument("index", new BsonInt32(i));
                 entry.putAll(schemas.get(i).annotations());
                 broken.add(entry.append("details", rules(schemas.get(i), subject)));
@@ -268,10 +283,10 @@ public final class SchemaFailure {
         return broken;
     }
 
-    private static BsonDocument oneOf(Schema.Rule rule, List<Schema> schemas, Subject subject) {
+    private BsonDocument oneOf(Schema.Rule rule, List<Schema> schemas, Subject subject) {
         BsonArray matching = new BsonArray();
         for (int i = 0; i < schemas.size(); i++) {
-            if (MATCHER.meets(schemas.get(i), subject)) {
+            if (matcher.meets(schemas.get(i), subject)) {
                 matching.add(new BsonInt32(i));
             }
         }

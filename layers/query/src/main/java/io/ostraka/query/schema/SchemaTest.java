@@ -29,6 +29,9 @@ public final class SchemaTest {
     private static final byte STRING = 0x02;
     private static final byte BINARY = 0x05;
     private static final byte ENCRYPTED = 6;
+
+    /** Each of many subschemas can scan a value, so a larger one gets a checkpoint for each. */
+    private static final int LARGE_VALUE_BYTES = 4_096;
     /** Doubles are rounded to the digits they reliably hold, so that 19.99 is a multiple of 0.01. */
     private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
 
@@ -51,6 +54,10 @@ public final class SchemaTest {
 
         byte type() {
             return cursor == null ? DOCUMENT : cursor.typeByte();
+        }
+
+        int bytes() {
+            return cursor == null ? whole.size() : cursor.valueSize();
         }
 
         boolean isObject() {
@@ -107,6 +114,9 @@ public final class SchemaTest {
     }
 
     boolean meets(Schema schema, Subject subject) {
+        if (subject.bytes() > LARGE_VALUE_BYTES) {
+            checkpoint.run();
+        }
         for (Schema.Rule rule : schema.rules()) {
             if (!meets(rule, subject)) {
                 return false;
@@ -144,9 +154,11 @@ public final class SchemaTest {
                 !subject.isObject() || additional(additional, subject.document());
             case Schema.Dependencies(var byField) ->
                 !subject.isObject()
-                        || byField.entrySet().stream()
-                                .allMatch(each -> !new PropertyPath(subject.document(), each.getKey()).exists()
-                                        || meets(each.getValue(), subject));
+                        || byField.entrySet().stream().allMatch(each -> {
+                            QueryMemory.checkInterruptedBefore(byField.size());
+                            return !new PropertyPath(subject.document(), each.getKey()).exists()
+                                    || meets(each.getValue(), subject);
+                        });
             case Schema.UniqueItems() ->
                 !subject.isArray() || StoredValues.test(subject.document(), true, () -> isUnique(subject.document()));
             case Schema.Items(var schema) -> !subject.isArray() || itemsFrom(0, schema, subject.document());

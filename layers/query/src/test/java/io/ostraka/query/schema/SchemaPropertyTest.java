@@ -86,7 +86,7 @@ class SchemaPropertyTest {
             boolean meets = new SchemaTest(() -> {}).meets(schema, document);
             assertThat(new SchemaTest(() -> {}).meets(opposite, document)).isNotEqualTo(meets);
             if (!meets) {
-                BsonDocument why = FilterFailure.of(filter, document, CONTEXT);
+                BsonDocument why = FilterFailure.of(filter, document, CONTEXT, new DetailBudget());
                 assertThat(why.getArray("schemaRulesNotSatisfied"))
                         .as(text.toJson())
                         .isNotEmpty();
@@ -100,7 +100,8 @@ class SchemaPropertyTest {
         Filter filter = FilterParser.parse(any.filter(3));
         for (RawDocument document : any.documents(5)) {
             if (!io.ostraka.query.filter.FilterCompiler.compile(filter, CONTEXT).test(document)) {
-                assertThat(FilterFailure.of(filter, document, CONTEXT)).containsKey("operatorName");
+                assertThat(FilterFailure.of(filter, document, CONTEXT, new DetailBudget()))
+                        .containsKey("operatorName");
             }
         }
     }
