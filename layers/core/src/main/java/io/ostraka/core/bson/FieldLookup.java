@@ -2,6 +2,7 @@ package io.ostraka.core.bson;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class FieldLookup {
     private static final int SCANS_BEFORE_SORTING = 32;
     private static final int MIN_SORTED_BYTES = 512;
+    private static final int LONG_NAME_LENGTH = 64;
 
     private final byte[] bytes;
     private final Map<Integer, int[]> namesByDocument = new HashMap<>();
+    private final Map<Integer, BitSet> nameLengthsByDocument = new HashMap<>();
     private int scans;
 
     public FieldLookup(RawDocument root) {
@@ -47,6 +50,23 @@ public final class FieldLookup {
         }
         // A name that is not valid UTF-8 has other bytes after decoding.
         return name.indexOf(0xFFFD) < 0 ? null : document.find(name);
+    }
+
+    /** Finds the field named by the start of a path. Trying every dot of a long path does not copy every prefix. */
+    public @Nullable RawCursor findPrefix(RawDocument document, String path, int length) {
+        boolean possible = length < LONG_NAME_LENGTH
+                || nameLengthsByDocument
+                        .computeIfAbsent(document.offset(), _ -> nameLengths(document))
+                        .get(length);
+        return possible ? find(document, path.substring(0, length)) : null;
+    }
+
+    private static BitSet nameLengths(RawDocument document) {
+        BitSet lengths = new BitSet();
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            lengths.set(field.name().length());
+        }
+        return lengths;
     }
 
     private int[] sortedNames(RawDocument document) {

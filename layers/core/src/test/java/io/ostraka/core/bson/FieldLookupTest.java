@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @NullMarked
 class FieldLookupTest {
@@ -22,6 +24,17 @@ class FieldLookupTest {
                 assertThat(found == null ? null : found.value()).isEqualTo(document.get(name));
             }
         }
+    }
+
+    @Test
+    @Timeout(20)
+    void tryingEveryPrefixOfALongPathTakesLinearTime() {
+        String path = "é.".repeat(1_000_000);
+        RawDocument root =
+                new RawBuilder().put("é", 1).put(path.substring(0, 999), 2).build();
+        FieldLookup lookup = new FieldLookup(root);
+        assertThat(IntStream.range(0, path.length()).filter(length -> lookup.findPrefix(root, path, length) != null))
+                .containsExactly(1, 999);
     }
 
     private RawBuilder fields() {

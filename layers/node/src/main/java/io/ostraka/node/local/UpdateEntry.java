@@ -65,7 +65,7 @@ final class UpdateEntry {
         }
         // Names may have dots of their own: the shortest that is a document with the rest is meant.
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = fields.find(document, path.substring(0, dot));
+            RawCursor outer = fields.findPrefix(document, path, dot);
             if (outer != null && outer.isDocument()) {
                 inside(path.substring(0, dot)).set(path.substring(dot + 1), outer.document(), isNew);
                 return;
@@ -75,7 +75,7 @@ final class UpdateEntry {
 
     private void remove(String path, RawDocument document) {
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = fields.find(document, path.substring(0, dot));
+            RawCursor outer = fields.findPrefix(document, path, dot);
             if (outer != null && outer.isDocument()) {
                 inside(path.substring(0, dot)).remove(path.substring(dot + 1), outer.document());
                 return;

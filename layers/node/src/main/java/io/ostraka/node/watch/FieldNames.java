@@ -28,7 +28,7 @@ final class FieldNames {
             return Optional.of(List.of(path));
         }
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
-            RawCursor outer = fields.find(document, path.substring(0, dot));
+            RawCursor outer = fields.findPrefix(document, path, dot);
             if (outer != null && outer.isDocument()) {
                 Optional<List<String>> inner = names(fields, outer.document(), path.substring(dot + 1));
                 if (inner.isPresent()) {

@@ -166,7 +166,7 @@ final class AccessMethodParser {
                         path);
             }
             Projection read = Projection.parseStage(projection.asDocument(), Variables.NONE);
-            if (read.mode() == Projection.Mode.INCLUSION && read.keptPaths().isEmpty()) {
+            if (read.mode() == Projection.Mode.INCLUSION && !read.onlyKeepsOrDrops()) {
                 throw FAILED_TO_PARSE.because("A wildcardProjection can only include or exclude fields");
             }
             given = Optional.of(RawDocument.of(projection.asDocument()));

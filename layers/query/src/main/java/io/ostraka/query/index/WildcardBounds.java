@@ -1,5 +1,6 @@
 package io.ostraka.query.index;
 
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.Implication;
@@ -20,6 +21,9 @@ import org.bson.BsonString;
  * keys, the index looks like one on that path. It has no keys of missing fields, nor of whole documents.
  */
 public final class WildcardBounds {
+    /** Each path inside an {@code $elemMatch} repeats the array's path. Beyond this total, further ones are not candidates. */
+    private static final long MAX_REPEATED_PATH_LENGTH = 4 << 20;
+
     /** The part of the keys that holds the path. */
     private static final FieldPath PATH = FieldPath.of("$_path");
 
@@ -35,6 +39,7 @@ public final class WildcardBounds {
     private final int at;
     private final long multikey;
     private final int rangesMax;
+    private long repeatedPathLength;
 
     private WildcardBounds(IndexDefinition index, AccessMethod.Wildcard method, long multikey, int rangesMax) {
         this.index = index;
@@ -63,6 +68,7 @@ public final class WildcardBounds {
         Set<FieldPath> paths = new LinkedHashSet<>();
         collect(filter, paths);
         for (FieldPath path : paths) {
+            QueryMemory.checkInterruptedBefore(paths.size());
             if (isUsable(path)) {
                 int before = all.size();
                 List<IndexField> field = List.of(new IndexField(path, IndexField.Kind.ASCENDING));
@@ -149,14 +155,20 @@ public final class WildcardBounds {
     }
 
     /** The paths that parts of a filter which all must hold are about. */
-    private static void collect(Filter filter, Set<FieldPath> paths) {
+    private void collect(Filter filter, Set<FieldPath> paths) {
         switch (filter) {
             case Filter.And(var all) -> all.forEach(part -> collect(part, paths));
             case Filter.Or(var any) -> any.forEach(part -> collect(part, paths));
             case Filter.Field(var path, ValueTest.ElementMatches(var inner)) -> {
                 Set<FieldPath> below = new LinkedHashSet<>();
                 collect(inner, below);
-                below.forEach(each -> paths.add(path.then(each.text())));
+                for (FieldPath each : below) {
+                    paths.add(path.then(each.text()));
+                    repeatedPathLength += path.text().length();
+                    if (repeatedPathLength > MAX_REPEATED_PATH_LENGTH) {
+                        break;
+                    }
+                }
             }
             case Filter.Field(var path, var unused) -> paths.add(path);
             case Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ -> {}

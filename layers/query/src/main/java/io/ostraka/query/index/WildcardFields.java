@@ -13,10 +13,10 @@ import org.bson.BsonDocument;
  *
  * @param below what it stands behind; empty for the whole document
  * @param including whether only what is named is meant, else all but that
- * @param named paths, with everything below them
+ * @param named paths, with everything below them, as lists of parts so that siblings share the names of their parents
  */
-record WildcardFields(Optional<FieldPath> below, boolean including, List<FieldPath> named) {
-    private static final FieldPath ID = FieldPath.of("_id");
+record WildcardFields(Optional<FieldPath> below, boolean including, List<List<String>> named) {
+    private static final List<String> ID = List.of("_id");
 
     WildcardFields {
         named = List.copyOf(named);
@@ -30,9 +30,9 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<FieldPa
         if (projection.isEmpty()) {
             return new WildcardFields(Optional.empty(), false, List.of(ID));
         }
-        List<FieldPath> kept = new ArrayList<>();
-        List<FieldPath> left = new ArrayList<>();
-        collect(projection.get().toBson(), "", kept, left);
+        List<List<String>> kept = new ArrayList<>();
+        List<List<String>> left = new ArrayList<>();
+        collect(projection.get().toBson(), List.of(), kept, left);
         boolean including = kept.stream().anyMatch(each -> !each.equals(ID))
                 || left.stream().allMatch(ID::equals) && !kept.isEmpty();
         if (including) {
@@ -44,12 +44,15 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<FieldPa
         return new WildcardFields(Optional.empty(), false, left);
     }
 
-    private static void collect(BsonDocument document, String prefix, List<FieldPath> kept, List<FieldPath> left) {
+    private static void collect(
+            BsonDocument document, List<String> parent, List<List<String>> kept, List<List<String>> left) {
         document.forEach((name, value) -> {
+            List<String> path = new ArrayList<>(parent);
+            path.addAll(List.of(name.split("\\.", -1)));
             if (value.isDocument()) {
-                collect(value.asDocument(), prefix + name + ".", kept, left);
+                collect(value.asDocument(), path, kept, left);
             } else {
-                (Values.isTrue(value) ? kept : left).add(FieldPath.of(prefix + name));
+                (Values.isTrue(value) ? kept : left).add(path);
             }
         });
     }
@@ -59,12 +62,12 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<FieldPa
         if (below.isPresent()) {
             return isAtOrBelow(path, below.get());
         }
-        return including == named.stream().anyMatch(each -> isAtOrBelow(path, each));
+        return including == named.stream().anyMatch(each -> each.size() <= path.length() && overlap(path, each));
     }
 
     /** Whether values at a path and at all below it have keys. */
     boolean hasAllBelow(FieldPath path) {
-        return has(path) && (including || named.stream().noneMatch(path::isPrefixOf));
+        return has(path) && (including || named.stream().noneMatch(each -> overlap(path, each)));
     }
 
     /** Whether values at a path, or at one below it, may have keys. */
@@ -73,7 +76,17 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<FieldPa
             return true;
         }
         return below.map(path::isPrefixOf)
-                .orElseGet(() -> including && named.stream().anyMatch(path::isPrefixOf));
+                .orElseGet(() -> including && named.stream().anyMatch(each -> overlap(path, each)));
+    }
+
+    /** Whether either path is a prefix of the other. */
+    private static boolean overlap(FieldPath path, List<String> parts) {
+        for (int i = 0; i < Math.min(path.length(), parts.size()); i++) {
+            if (!path.part(i).equals(parts.get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isAtOrBelow(FieldPath path, FieldPath above) {

@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import java.util.ArrayList;
@@ -64,6 +65,8 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
         private void document(RawDocument document, String prefix) {
             RawCursor field = document.cursor();
             while (field.next()) {
+                QueryMemory.checkInterruptedBefore(
+                        prefix.length() + fields.named().size());
                 String path = prefix + field.name();
                 if (!field.name().isEmpty() && fields.mayHaveBelow(FieldPath.of(path))) {
                     value(field.copy(), path, false);

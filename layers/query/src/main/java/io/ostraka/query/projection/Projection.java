@@ -23,6 +23,9 @@ import org.bson.BsonDocument;
  * @param source as the client wrote it, for explain and for other shards
  */
 public record Projection(Mode mode, Branch root, BsonDocument source) {
+    /** Each nested path repeats the names of its parents. Beyond this total, no index covers the projection. */
+    private static final long MAX_REPEATED_PATH_LENGTH = 1 << 20;
+
     public enum Mode {
         /** Only what is named stays. */
         INCLUSION,
@@ -98,27 +101,37 @@ public record Projection(Mode mode, Branch root, BsonDocument source) {
 
     /** The paths an inclusion keeps whole, if it does nothing but keep: what a covering index must hold. */
     public Optional<List<FieldPath>> keptPaths() {
+        if (mode != Mode.INCLUSION || !onlyKeepsOrDrops() || repeatedLength(root, 0) > MAX_REPEATED_PATH_LENGTH) {
+            return Optional.empty();
+        }
         List<FieldPath> paths = new ArrayList<>();
-        return mode == Mode.INCLUSION && collectKept(root, "", paths) ? Optional.of(paths) : Optional.empty();
+        collectKept(root, "", paths);
+        return Optional.of(paths);
     }
 
-    private static boolean collectKept(Branch branch, String prefix, List<FieldPath> paths) {
+    /** Whether this has no expressions or operators at any depth. */
+    public boolean onlyKeepsOrDrops() {
+        return !root.any(node -> !(node instanceof Keep || node instanceof Drop || node instanceof Branch));
+    }
+
+    private static long repeatedLength(Branch branch, long prefixLength) {
+        long total = prefixLength * branch.fields.size();
         for (Map.Entry<String, Node> field : branch.fields.entrySet()) {
-            String path = prefix + field.getKey();
-            switch (field.getValue()) {
-                case Keep _ -> paths.add(FieldPath.of(path));
-                case Drop _ -> {}
-                case Branch below -> {
-                    if (!collectKept(below, path + ".", paths)) {
-                        return false;
-                    }
-                }
-                case Computed _, Slice _, FirstMatch _, Positional _ -> {
-                    return false;
-                }
+            if (field.getValue() instanceof Branch below) {
+                total += repeatedLength(below, prefixLength + field.getKey().length() + 1);
             }
         }
-        return true;
+        return total;
+    }
+
+    private static void collectKept(Branch branch, String prefix, List<FieldPath> paths) {
+        branch.fields.forEach((name, node) -> {
+            if (node instanceof Branch below) {
+                collectKept(below, prefix + name + ".", paths);
+            } else if (node instanceof Keep) {
+                paths.add(FieldPath.of(prefix + name));
+            }
+        });
     }
 
     /** What of documents it asks for beside what is in them. */

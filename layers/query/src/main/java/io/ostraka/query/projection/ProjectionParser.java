@@ -14,6 +14,7 @@ import static io.ostraka.core.error.ErrorCode.UNKNOWN_IN_PROJECTION;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
@@ -105,6 +106,7 @@ final class ProjectionParser {
     }
 
     private void field(String name, BsonValue value) {
+        QueryMemory.checkInterruptedBefore(name.length());
         if (find && name.contains(".$.")) {
             throw ErrorCode.location(31394, "Positional projection may only be used at the end of a path: %s", name);
         }

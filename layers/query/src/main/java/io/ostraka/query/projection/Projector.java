@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
@@ -98,6 +99,7 @@ public final class Projector {
     private void prepare(Branch branch, String prefix, Filter filter) {
         names.put(branch, branch.fields().keySet().toArray(String[]::new));
         branch.fields().forEach((name, node) -> {
+            QueryMemory.checkInterruptedBefore(prefix.length());
             String path = prefix + name;
             switch (node) {
                 case Branch below -> prepare(below, path + ".", filter);
@@ -202,6 +204,9 @@ public final class Projector {
                 if (seen.contains(name)) {
                     return;
                 }
+                if (node instanceof Projection.FirstMatch) {
+                    context.interruption().check();
+                }
                 if (node instanceof Projection.FirstMatch && document.find(name) instanceof RawCursor array) {
                     put(name, array, node);
                 } else {
@@ -275,6 +280,9 @@ public final class Projector {
             RawCursor element = array.cursor();
             int position = 0;
             while (element.next()) {
+                if (below.fields().size() > FEW_FIELDS) {
+                    context.interruption().check();
+                }
                 String name = Integer.toString(position);
                 int before = out.size();
                 if (element.isDocument() || element.isArray() || computes(below)) {
@@ -313,6 +321,7 @@ public final class Projector {
             }
             RawCursor each = element.document().cursor();
             while (each.next()) {
+                context.interruption().check();
                 RawDocument alone = new RawBuilder(each.elementSize() + 64)
                         .openArray(name)
                         .value("0", each)

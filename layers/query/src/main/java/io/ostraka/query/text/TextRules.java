@@ -2,6 +2,7 @@ package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import java.util.Collections;
 import java.util.Map;
@@ -19,6 +20,11 @@ import java.util.TreeMap;
 public record TextRules(Map<String, Integer> weights, String language, String override, boolean unicodeFolding) {
     /** The weight of all strings, where there is one. */
     private static final String ALL = "$**";
+
+    private static final int LONG_PATH_LENGTH = 256;
+
+    /** Stands for a path that leads to no weighted field. A field name cannot contain this character. */
+    private static final String UNWEIGHTED_PATH = "\0";
 
     /** What is done with each string. */
     @FunctionalInterface
@@ -53,12 +59,23 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
             String language = named != null && named.value().isString() ? named.string() : outer;
             RawCursor field = document.cursor();
             while (field.next()) {
+                QueryMemory.checkInterruptedBefore(prefix.length() + weights.size());
                 String path = prefix + field.name();
                 Integer weight = weights.getOrDefault(path, all.orElse(null));
                 if (weight != null || mayHaveBelow(path)) {
-                    value(field, path, weight, language);
+                    value(field, shorten(path), weight, language);
                 }
             }
+        }
+
+        /** Returns an equivalent path, so that a long name is not copied for each value below it. */
+        private String shorten(String path) {
+            if (path.length() < LONG_PATH_LENGTH || weights.containsKey(path) || mayHaveBelow(path)) {
+                return path;
+            }
+            return path.endsWith("." + override) || path.equals(override)
+                    ? UNWEIGHTED_PATH + "." + override
+                    : UNWEIGHTED_PATH;
         }
 
         private boolean mayHaveBelow(String path) {
@@ -72,6 +89,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
             if (value.isArray()) {
                 RawCursor element = value.document().cursor();
                 while (element.next()) {
+                    QueryMemory.checkInterruptedBefore(path.length());
                     if (!element.isArray()) {
                         value(element, path, weight, language);
                     }

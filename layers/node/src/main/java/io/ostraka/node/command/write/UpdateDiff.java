@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.QueryMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,9 +17,12 @@ import org.bson.BsonValue;
  * l}, and {@code u<index>} or {@code s<index>}.
  */
 final class UpdateDiff {
+
     private final Map<String, BsonValue> set = new LinkedHashMap<>();
     private final List<String> unset = new ArrayList<>();
     private final Map<String, Integer> lengths = new LinkedHashMap<>();
+
+    private long pathBytes;
 
     private UpdateDiff() {}
 
@@ -58,15 +62,15 @@ final class UpdateDiff {
             switch (part.name()) {
                 case "d" -> {
                     for (RawCursor gone = section(part).cursor(); gone.next(); ) {
-                        unset.add(before + gone.name());
+                        unset.add(join(before, gone.name()));
                     }
                 }
                 case "u", "i" -> {
                     for (RawCursor value = section(part).cursor(); value.next(); ) {
-                        set.put(before + value.name(), value.value());
+                        set.put(join(before, value.name()), value.value());
                     }
                 }
-                default -> within(before + part.name().substring(1), section(part));
+                default -> within(join(before, part.name().substring(1)), section(part));
             }
         }
     }
@@ -84,11 +88,18 @@ final class UpdateDiff {
                 }
                 lengths.put(path, part.value().asNumber().intValue());
             } else if (name.startsWith("u")) {
-                set.put(path + "." + name.substring(1), part.value());
+                set.put(join(path, "." + name.substring(1)), part.value());
             } else if (name.startsWith("s")) {
-                within(path + "." + name.substring(1), section(part));
+                within(join(path, "." + name.substring(1)), section(part));
             }
         }
+    }
+
+    /** Each path repeats the names of its parents, so the size of the request does not limit their total. */
+    private String join(String parent, String child) {
+        pathBytes += parent.length();
+        QueryMemory.current().holdExpansion(pathBytes);
+        return parent + child;
     }
 
     private static RawDocument section(RawCursor part) {
