@@ -75,10 +75,8 @@ final class ProjectionParser {
     private static Projection read(BsonDocument document, boolean find, Variables variables) {
         ProjectionParser parser = new ProjectionParser(find, false, variables);
         document.forEach((name, value) -> parser.field(name, value));
-        boolean id = document.containsKey("_id");
         if (parser.mode == null) {
-            boolean idKept = id && !(document.get("_id").isBoolean() || Values.isNumber(document.get("_id")))
-                    || id && Values.isTrue(document.get("_id"));
+            boolean idKept = parser.tree.get("_id") instanceof Projection.Keep;
             parser.mode = idKept || (parser.elementMatches > 0 && !parser.sliced) ? Mode.INCLUSION : Mode.EXCLUSION;
         }
         if (parser.mode == Mode.INCLUSION) {
