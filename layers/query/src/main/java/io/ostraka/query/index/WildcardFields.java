@@ -13,10 +13,34 @@ import org.bson.BsonDocument;
  *
  * @param below what it stands behind; empty for the whole document
  * @param including whether only what is named is meant, else all but that
- * @param named paths, with everything below them, as lists of parts so that siblings share the names of their parents
+ * @param named paths, with everything below them
  */
-record WildcardFields(Optional<FieldPath> below, boolean including, List<List<String>> named) {
-    private static final List<String> ID = List.of("_id");
+record WildcardFields(Optional<FieldPath> below, boolean including, List<NamedPath> named) {
+    private static final NamedPath ID = NamedPath.of(Optional.empty(), "_id");
+
+    /**
+     * A path that shares its parent with its siblings.
+     *
+     * @param parts those that follow the parent
+     * @param length the number of parts, including the parent's
+     */
+    record NamedPath(Optional<NamedPath> parent, List<String> parts, int length) {
+        static NamedPath of(Optional<NamedPath> parent, String name) {
+            List<String> parts = List.of(name.split("\\.", -1));
+            return new NamedPath(parent, parts, parent.map(NamedPath::length).orElse(0) + parts.size());
+        }
+
+        /** Whether either path is a prefix of the other. */
+        boolean overlaps(FieldPath path) {
+            int start = length - parts.size();
+            for (int i = start; i < Math.min(path.length(), length); i++) {
+                if (!path.part(i).equals(parts.get(i - start))) {
+                    return false;
+                }
+            }
+            return parent.isEmpty() || parent.get().overlaps(path);
+        }
+    }
 
     WildcardFields {
         named = List.copyOf(named);
@@ -30,9 +54,9 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<List<St
         if (projection.isEmpty()) {
             return new WildcardFields(Optional.empty(), false, List.of(ID));
         }
-        List<List<String>> kept = new ArrayList<>();
-        List<List<String>> left = new ArrayList<>();
-        collect(projection.get().toBson(), List.of(), kept, left);
+        List<NamedPath> kept = new ArrayList<>();
+        List<NamedPath> left = new ArrayList<>();
+        collect(projection.get().toBson(), Optional.empty(), kept, left);
         boolean including = kept.stream().anyMatch(each -> !each.equals(ID))
                 || left.stream().allMatch(ID::equals) && !kept.isEmpty();
         if (including) {
@@ -45,12 +69,11 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<List<St
     }
 
     private static void collect(
-            BsonDocument document, List<String> parent, List<List<String>> kept, List<List<String>> left) {
+            BsonDocument document, Optional<NamedPath> parent, List<NamedPath> kept, List<NamedPath> left) {
         document.forEach((name, value) -> {
-            List<String> path = new ArrayList<>(parent);
-            path.addAll(List.of(name.split("\\.", -1)));
+            NamedPath path = NamedPath.of(parent, name);
             if (value.isDocument()) {
-                collect(value.asDocument(), path, kept, left);
+                collect(value.asDocument(), Optional.of(path), kept, left);
             } else {
                 (Values.isTrue(value) ? kept : left).add(path);
             }
@@ -62,12 +85,12 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<List<St
         if (below.isPresent()) {
             return isAtOrBelow(path, below.get());
         }
-        return including == named.stream().anyMatch(each -> each.size() <= path.length() && overlap(path, each));
+        return including == named.stream().anyMatch(each -> each.length() <= path.length() && each.overlaps(path));
     }
 
     /** Whether values at a path and at all below it have keys. */
     boolean hasAllBelow(FieldPath path) {
-        return has(path) && (including || named.stream().noneMatch(each -> overlap(path, each)));
+        return has(path) && (including || named.stream().noneMatch(each -> each.overlaps(path)));
     }
 
     /** Whether values at a path, or at one below it, may have keys. */
@@ -76,17 +99,7 @@ record WildcardFields(Optional<FieldPath> below, boolean including, List<List<St
             return true;
         }
         return below.map(path::isPrefixOf)
-                .orElseGet(() -> including && named.stream().anyMatch(each -> overlap(path, each)));
-    }
-
-    /** Whether either path is a prefix of the other. */
-    private static boolean overlap(FieldPath path, List<String> parts) {
-        for (int i = 0; i < Math.min(path.length(), parts.size()); i++) {
-            if (!path.part(i).equals(parts.get(i))) {
-                return false;
-            }
-        }
-        return true;
+                .orElseGet(() -> including && named.stream().anyMatch(each -> each.overlaps(path)));
     }
 
     private static boolean isAtOrBelow(FieldPath path, FieldPath above) {

@@ -43,6 +43,16 @@ class LongParentNameTest {
     }
 
     @Test
+    @Timeout(20)
+    void aWildcardProjectionSharesThePartsOfADottedName() {
+        String parent = "a.".repeat(100_000) + "a";
+        WildcardFields fields = WildcardFields.of(FieldPath.of("$**"), Optional.of(children(parent, 50_000)));
+        assertThat(fields.has(FieldPath.of(parent + ".f1"))).isTrue();
+        assertThat(fields.has(FieldPath.of(parent + ".g"))).isFalse();
+        assertThat(fields.has(FieldPath.of("b" + parent + ".f1"))).isFalse();
+    }
+
+    @Test
     void aProjectionWithHugePathsIsNotCovered() {
         assertThat(Projection.parseFind(children(LONG, 32)).keptPaths()).isPresent();
         assertThat(Projection.parseFind(children(LONG, 1_000)).keptPaths()).isEmpty();
