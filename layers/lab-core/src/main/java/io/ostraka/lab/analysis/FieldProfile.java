@@ -62,7 +62,11 @@ final class FieldProfile {
         for (RawCursor field = document.cursor(); field.next(); ) {
             String name = field.name();
             String path = prefix + name;
-            if (name.isEmpty() || name.startsWith("$") || name.contains(".") || field.type() == BsonType.NULL) {
+            if (path.length() > SampledDocument.MAX_PATH_LENGTH
+                    || name.isEmpty()
+                    || name.startsWith("$")
+                    || name.contains(".")
+                    || field.type() == BsonType.NULL) {
                 continue;
             }
             if (field.isDocument()) {

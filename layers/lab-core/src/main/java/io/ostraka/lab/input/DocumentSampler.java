@@ -99,6 +99,7 @@ public final class DocumentSampler {
                     || name.startsWith(".")
                     || name.endsWith(".")
                     || name.contains("..")
+                    || isTooLong(prefix, name)
                     || values.size() >= MAX_SCALARS) {
                 return;
             }
@@ -135,14 +136,15 @@ public final class DocumentSampler {
         RawBuilder reduced = new RawBuilder(128);
         for (RawCursor field = document.cursor(); field.next(); ) {
             if (field.isDocument()) {
-                reduced.put(field.name(), reduce(field.document(), prefix + field.name() + "."));
+                // Once a prefix is too long, only that fact matters.
+                String path = prefix + field.name();
+                String limited = path.substring(0, Math.min(path.length(), SampledDocument.MAX_PATH_LENGTH));
+                reduced.put(field.name(), reduce(field.document(), limited + "."));
             } else if (field.isArray()) {
-                markUnusable(prefix + field.name(), "an array");
-                reduced.put(field.name(), new BsonArray());
+                addUnusable(reduced, prefix, field.name(), "an array");
             } else if (field.type() == BsonType.BINARY
                     && isRandomlyEncrypted(field.value().asBinary())) {
-                markUnusable(prefix + field.name(), Sample.RANDOMLY_ENCRYPTED);
-                reduced.put(field.name(), new BsonArray());
+                addUnusable(reduced, prefix, field.name(), Sample.RANDOMLY_ENCRYPTED);
             } else if (field.valueSize() > MAX_VALUE_LENGTH) {
                 reduced.put(field.name(), shorten(field.value()));
             } else {
@@ -152,9 +154,17 @@ public final class DocumentSampler {
         return reduced.build();
     }
 
-    private void markUnusable(String path, String description) {
+    private static boolean isTooLong(String prefix, String name) {
+        return prefix.length() + name.length() > SampledDocument.MAX_PATH_LENGTH;
+    }
+
+    private void addUnusable(RawBuilder reduced, String prefix, String name, String description) {
+        if (isTooLong(prefix, name)) {
+            return;
+        }
+        reduced.put(name, new BsonArray());
         if (unusable.size() < MAX_UNUSABLE_PATHS) {
-            unusable.putIfAbsent(path, description);
+            unusable.putIfAbsent(prefix + name, description);
         }
     }
 

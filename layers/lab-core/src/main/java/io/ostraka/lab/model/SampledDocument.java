@@ -15,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record SampledDocument(RawDocument fields, int bytes) {
+    /** Longer paths are not analyzed. Each path repeats the names of its parents, so a document's size does not limit their total. */
+    public static final int MAX_PATH_LENGTH = 1_024;
+
     /** Returns the value at a path, or BSON null if it is missing. */
     public BsonValue get(FieldPath path) {
         RawCursor value = path.find(fields);

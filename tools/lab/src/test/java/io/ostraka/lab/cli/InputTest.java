@@ -60,6 +60,15 @@ class InputTest {
         return documents(LINES.getBytes(UTF_8), "--queries", Files.writeString(directory.resolve("q.log"), content));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "[1]"})
+    void ignoresTheChildrenOfAVeryLongName(String value) throws IOException {
+        String children =
+                IntStream.range(0, 10_000).mapToObj(i -> "f" + i + ": " + value).collect(Collectors.joining(", "));
+        String wide = "{\"" + "x".repeat(4_000_000) + "\": {" + children + "}}\n";
+        assertThat(documents((LINES + wide).getBytes(UTF_8)).exitCode()).isZero();
+    }
+
     private static byte[] encode(String form) {
         String pretty = DOCUMENTS.stream()
                 .map(document -> document.toJson(
