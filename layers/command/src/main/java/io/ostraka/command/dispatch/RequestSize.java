@@ -6,6 +6,7 @@ import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.wire.message.Message;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Estimates the heap that parsing a request takes. Every field counts, except documents that are stored as sent. */
@@ -70,11 +71,26 @@ final class RequestSize {
                 total += update(field);
             } else if (field.nameEquals("c") || field.nameEquals("constants")) {
                 total += ParsedSize.ofConstant(field);
-            } else if (!field.isDocument() || !(field.nameEquals("document") || field.nameEquals("o"))) {
+            } else if (field.isDocument() && field.nameEquals("o")) {
+                total += oplogOperand(statement, field);
+            } else if (!field.isDocument() || !field.nameEquals("document")) {
                 total += ParsedSize.of(field);
             }
         }
         return total;
+    }
+
+    /** The paths of a diff are charged when it is converted to updates. */
+    private static long oplogOperand(RawDocument entry, RawCursor operand) {
+        RawCursor kind = entry.find("op");
+        return switch (kind != null && kind.type() == BsonType.STRING ? kind.string() : "") {
+            case "i", "n" -> 0;
+            case "u" ->
+                operand.document().find("$v") != null && operand.document().find("diff") != null
+                        ? ParsedSize.ofConstant(operand)
+                        : update(operand);
+            default -> ParsedSize.of(operand);
+        };
     }
 
     /** A router sends the variables of a join as literals, which can be whole documents. */

@@ -44,6 +44,21 @@ class AmplifiedWriteTest extends SmallServersFixture {
     }
 
     @Test
+    void applyOpsIsChargedLikeTheCommandsThatItRuns() throws IOException {
+        String fields = "{" + join(900_000, i -> "f" + i + ": 1") + "}";
+        for (String entry : List.of(
+                "op: 'd', o: #",
+                "op: 'u', o: {$set: #}",
+                "op: 'u', o: {$v: 2, diff: {i: #}}",
+                "op: 'c', o: {create: 'v', validator: #}")) {
+            assertThat(code(send("{applyOps: [{ns: 'd.c', o2: {_id: 1}, " + entry.replace("#", fields)
+                            + "}], $db: 'admin'}")))
+                    .as(entry)
+                    .isEqualTo(EXCEEDED_MEMORY_LIMIT);
+        }
+    }
+
+    @Test
     void updatingTooManySubdocumentsFails() throws IOException {
         run("{insert: 'wide', documents: [{a: [" + "{x: 1},".repeat(800_000) + "]}]}");
         assertThat(errors(update("wide", "{$inc: {'a.$[].x': 1}}"))).containsExactly(EXCEEDED_MEMORY_LIMIT);

@@ -126,7 +126,7 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         if (object.find("$v") == null) {
             write(namespace, which, object, true, operation);
         } else if (diff != null && diff.isDocument()) {
-            UpdateDiff.updates(diff.document()).forEach(change -> write(namespace, which, change, false, operation));
+            UpdateDiff.forEachUpdate(diff.document(), change -> write(namespace, which, change, false, operation));
         } else {
             RawBuilder operators = new RawBuilder(object.size());
             for (RawCursor field = object.cursor(); field.next(); ) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bson.BsonValue;
 
 /**
@@ -18,88 +19,137 @@ import org.bson.BsonValue;
  */
 final class UpdateDiff {
 
+    /** Each path repeats the names of its parents. A diff whose paths repeat more than this becomes several updates. */
+    private static final int MAX_REPEATED_LENGTH = 4 << 20;
+
+    /** About the heap that a part of a parsed path takes. */
+    private static final long PATH_PART_BYTES = 512;
+
     private final Map<String, BsonValue> set = new LinkedHashMap<>();
     private final List<String> unset = new ArrayList<>();
     private final Map<String, Integer> lengths = new LinkedHashMap<>();
 
-    private long pathBytes;
+    private final Consumer<RawDocument> updates;
+    /** The path of the current section, with a trailing dot. */
+    private final StringBuilder prefix = new StringBuilder();
 
-    private UpdateDiff() {}
+    private long prefixParts;
+    private long pathParts;
+    private long repeatedLength;
+    private boolean validated;
 
-    /** Returns the updates in order; one update cannot both modify and truncate an array. */
-    static List<RawDocument> updates(RawDocument diff) {
-        UpdateDiff all = new UpdateDiff();
-        all.ofDocument("", diff);
-        List<RawDocument> updates = new ArrayList<>();
-        if (!all.set.isEmpty() || !all.unset.isEmpty()) {
+    private UpdateDiff(Consumer<RawDocument> updates) {
+        this.updates = updates;
+    }
+
+    /** Passes on the updates in order, or none if the diff is malformed. One update cannot both modify and truncate an array. */
+    static void forEachUpdate(RawDocument diff, Consumer<RawDocument> updates) {
+        UpdateDiff all = new UpdateDiff(updates);
+        all.ofDocument(diff);
+        // Charges all updates, so that their number is limited too.
+        QueryMemory.current().holdExpansion(all.repeatedLength + PATH_PART_BYTES * all.pathParts);
+        all.validated = true;
+        all.repeatedLength = 0;
+        all.ofDocument(diff);
+        all.flush();
+    }
+
+    private void flush() {
+        if (!set.isEmpty() || !unset.isEmpty()) {
             RawBuilder update = new RawBuilder();
-            if (!all.set.isEmpty()) {
+            if (!set.isEmpty()) {
                 update.openDocument("$set");
-                all.set.forEach(update::put);
+                set.forEach(update::put);
                 update.close();
             }
-            if (!all.unset.isEmpty()) {
+            if (!unset.isEmpty()) {
                 update.openDocument("$unset");
-                all.unset.forEach(path -> update.put(path, 1));
+                unset.forEach(path -> update.put(path, 1));
                 update.close();
             }
-            updates.add(update.build());
+            updates.accept(update.build());
         }
-        if (!all.lengths.isEmpty()) {
+        if (!lengths.isEmpty()) {
             RawBuilder cut = new RawBuilder().openDocument("$push");
-            all.lengths.forEach((path, length) -> cut.openDocument(path)
+            lengths.forEach((path, length) -> cut.openDocument(path)
                     .openArray("$each")
                     .close()
                     .put("$slice", length)
                     .close());
-            updates.add(cut.close().build());
+            updates.accept(cut.close().build());
         }
-        return updates;
+        set.clear();
+        unset.clear();
+        lengths.clear();
+        repeatedLength = 0;
     }
 
-    private void ofDocument(String before, RawDocument diff) {
+    private void ofDocument(RawDocument diff) {
         for (RawCursor part = diff.cursor(); part.next(); ) {
             switch (part.name()) {
                 case "d" -> {
                     for (RawCursor gone = section(part).cursor(); gone.next(); ) {
-                        unset.add(join(before, gone.name()));
+                        add(gone.name(), unset::add);
                     }
                 }
                 case "u", "i" -> {
                     for (RawCursor value = section(part).cursor(); value.next(); ) {
-                        set.put(join(before, value.name()), value.value());
+                        set(value.name(), value);
                     }
                 }
-                default -> within(join(before, part.name().substring(1)), section(part));
+                case "" -> throw ErrorCode.BAD_VALUE.because("A section of an oplog diff must have a name");
+                default -> within(part.name().substring(1), section(part));
             }
         }
     }
 
-    private void within(String path, RawDocument diff) {
+    private void within(String name, RawDocument diff) {
+        int outer = prefix.length();
+        prefix.append(name).append('.');
+        prefixParts += parts(name);
         if (diff.find("a") == null) {
-            ofDocument(path + ".", diff);
-            return;
+            ofDocument(diff);
+        } else {
+            ofArray(diff);
         }
+        prefix.setLength(outer);
+        prefixParts -= parts(name);
+    }
+
+    private static long parts(String name) {
+        return 1 + name.chars().filter(each -> each == '.').count();
+    }
+
+    private void ofArray(RawDocument diff) {
         for (RawCursor part = diff.cursor(); part.next(); ) {
             String name = part.name();
             if (name.equals("l")) {
                 if (!part.isNumber()) {
                     throw ErrorCode.TYPE_MISMATCH.because("The array length in an oplog diff must be a number");
                 }
-                lengths.put(path, part.value().asNumber().intValue());
+                int length = part.value().asNumber().intValue();
+                add("", path -> lengths.put(path.substring(0, path.length() - 1), length));
             } else if (name.startsWith("u")) {
-                set.put(join(path, "." + name.substring(1)), part.value());
+                set(name.substring(1), part);
             } else if (name.startsWith("s")) {
-                within(join(path, "." + name.substring(1)), section(part));
+                within(name.substring(1), section(part));
             }
         }
     }
 
-    /** Each path repeats the names of its parents, so the size of the request does not limit their total. */
-    private String join(String parent, String child) {
-        pathBytes += parent.length();
-        QueryMemory.current().holdExpansion(pathBytes);
-        return parent + child;
+    private void set(String name, RawCursor value) {
+        add(name, path -> set.put(path, value.value()));
+    }
+
+    private void add(String name, Consumer<String> change) {
+        repeatedLength += prefix.length();
+        pathParts += prefixParts + parts(name);
+        if (validated) {
+            change.accept(prefix + name);
+            if (repeatedLength > MAX_REPEATED_LENGTH) {
+                flush();
+            }
+        }
     }
 
     private static RawDocument section(RawCursor part) {
