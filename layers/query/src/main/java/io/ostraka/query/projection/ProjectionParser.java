@@ -36,6 +36,10 @@ final class ProjectionParser {
     private final boolean adding;
     private final Variables variables;
     private final Map<String, Object> tree = new LinkedHashMap<>();
+
+    /** The current path. All levels share it, so that a long name is not copied for each. */
+    private final StringBuilder currentPath = new StringBuilder();
+
     private Mode mode;
     private boolean sliced;
     private int positionals;
@@ -104,6 +108,21 @@ final class ProjectionParser {
     }
 
     private void field(String name, BsonValue value) {
+        int outer = currentPath.length();
+        currentPath.append(name).append('.');
+        boolean positional = find && currentPath.indexOf(".$.", outer - 1) >= 0;
+        if (!positional
+                && value instanceof BsonDocument nested
+                && !nested.isEmpty()
+                && !nested.getFirstKey().startsWith("$")) {
+            nested.forEach(this::field);
+        } else {
+            leaf(outer == 0 ? name : currentPath.substring(0, currentPath.length() - 1), value);
+        }
+        currentPath.setLength(outer);
+    }
+
+    private void leaf(String name, BsonValue value) {
         QueryMemory.checkInterruptedBefore(name.length());
         if (find && name.contains(".$.")) {
             throw ErrorCode.location(31394, "Positional projection may only be used at the end of a path: %s", name);
@@ -168,22 +187,18 @@ final class ProjectionParser {
             put(name, new Projection.Computed(variables.expression(value))); // beside what is kept or left out
             return;
         }
-        if (first.startsWith("$")) {
-            if (adding && value.size() > 1) {
-                throw ErrorCode.location(
-                        40181,
-                        "an expression specification must contain exactly one field, the name of the expression. Found %d fields in %s",
-                        value.size(),
-                        Values.show(value));
-            }
-            boolean script = first.equals("$function"); // refused with its reason
-            if (!adding && !script && !ExpressionParser.knows(first)) {
-                throw UNKNOWN_IN_PROJECTION.because("Unknown expression %s", first);
-            }
-            computed(name, value);
-            return;
+        if (adding && value.size() > 1) {
+            throw ErrorCode.location(
+                    40181,
+                    "an expression specification must contain exactly one field, the name of the expression. Found %d fields in %s",
+                    value.size(),
+                    Values.show(value));
         }
-        value.forEach((below, inner) -> field(name + "." + below, inner));
+        boolean script = first.equals("$function"); // refused with its reason
+        if (!adding && !script && !ExpressionParser.knows(first)) {
+            throw UNKNOWN_IN_PROJECTION.because("Unknown expression %s", first);
+        }
+        computed(name, value);
     }
 
     /** One positional projection is all there may be, or several {@code $elemMatch}. */

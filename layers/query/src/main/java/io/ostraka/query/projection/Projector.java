@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
@@ -46,7 +45,7 @@ public final class Projector {
     private Projector(Projection projection, Filter filter, RunContext context) {
         this.projection = projection;
         this.context = context;
-        prepare(projection.root(), "", filter);
+        prepare(projection.root(), new StringBuilder(), filter);
         keptNames = projection.mode() == Mode.INCLUSION
                         && projection.isSimple()
                         && projection.root().fields().size() <= FEW_FIELDS
@@ -96,20 +95,21 @@ public final class Projector {
         return new Projector(projection, filter, context);
     }
 
-    private void prepare(Branch branch, String prefix, Filter filter) {
+    private void prepare(Branch branch, StringBuilder path, Filter filter) {
         names.put(branch, branch.fields().keySet().toArray(String[]::new));
         branch.fields().forEach((name, node) -> {
-            QueryMemory.checkInterruptedBefore(prefix.length());
-            String path = prefix + name;
+            int outer = path.length();
             switch (node) {
-                case Branch below -> prepare(below, path + ".", filter);
+                case Branch below -> prepare(below, path.append(name).append('.'), filter);
                 case Projection.FirstMatch(var elements) ->
                     matchers.put(node, FilterCompiler.compile(elements, context));
-                case Projection.Positional _ ->
-                    positional =
-                            new Positional(FieldPath.of(path), ArrayPosition.of(filter, FieldPath.of(path), context));
+                case Projection.Positional _ -> {
+                    FieldPath array = FieldPath.of(path + name);
+                    positional = new Positional(array, ArrayPosition.of(filter, array, context));
+                }
                 case Projection.Keep _, Projection.Drop _, Projection.Computed _, Projection.Slice _ -> {}
             }
+            path.setLength(outer);
         });
     }
 

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import java.nio.CharBuffer;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
             this.reader = reader;
         }
 
-        private void document(RawDocument document, String prefix, String outer) {
+        private void document(RawDocument document, CharSequence prefix, String outer) {
             RawCursor named = document.find(override);
             String language = named != null && named.value().isString() ? named.string() : outer;
             RawCursor field = document.cursor();
@@ -63,7 +64,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
                 String path = prefix + field.name();
                 Integer weight = weights.getOrDefault(path, all.orElse(null));
                 if (weight != null || mayHaveBelow(path)) {
-                    value(field, shorten(path), weight, language);
+                    value(field, share(shorten(path)), weight, language);
                 }
             }
         }
@@ -78,6 +79,18 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
                     : UNWEIGHTED_PATH;
         }
 
+        /** Returns a long path as a view of a weighted path, so that each level of nesting does not keep a copy. */
+        private CharSequence share(String path) {
+            if (path.length() >= LONG_PATH_LENGTH) {
+                for (String weighted : weights.keySet()) {
+                    if (weighted.startsWith(path)) {
+                        return CharBuffer.wrap(weighted, 0, path.length());
+                    }
+                }
+            }
+            return path;
+        }
+
         private boolean mayHaveBelow(String path) {
             return weights.keySet().stream()
                     .anyMatch(each -> each.startsWith(path)
@@ -85,7 +98,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
                             && each.charAt(path.length()) == '.');
         }
 
-        private void value(RawCursor value, String path, Integer weight, String language) {
+        private void value(RawCursor value, CharSequence path, Integer weight, String language) {
             if (value.isArray()) {
                 RawCursor element = value.document().cursor();
                 while (element.next()) {
@@ -95,8 +108,8 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
                     }
                 }
             } else if (value.isDocument()) {
-                document(value.document(), path + ".", language);
-            } else if (weight != null && value.type() == org.bson.BsonType.STRING && !isLanguage(path)) {
+                document(value.document(), share(path + "."), language);
+            } else if (weight != null && value.type() == org.bson.BsonType.STRING && !isLanguage(path.toString())) {
                 reader.read(value.string(), weight, language);
             }
         }

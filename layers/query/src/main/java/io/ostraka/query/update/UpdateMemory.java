@@ -35,7 +35,7 @@ final class UpdateMemory {
     }
 
     /** Adds a path to which a positional path resolves. */
-    void addPath(String path, int parts) {
+    void addPath(CharSequence path, int parts) {
         repeatsOperands = true;
         add(PATH_BYTES + parts * PATH_PART_BYTES + 2L * path.length(), 0);
     }

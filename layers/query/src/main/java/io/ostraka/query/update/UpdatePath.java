@@ -63,7 +63,7 @@ final class UpdatePath {
         List<Update.Change> resolved = new ArrayList<>();
         for (Update.Change change : changes) {
             List<FieldPath> found = new ArrayList<>();
-            resolve(change.path(), 0, "", decoded, original, found);
+            resolve(change.path(), 0, new StringBuilder(), decoded, original, found);
             found.forEach(path -> resolved.add(new Update.Change(change.operator(), path, change.modifier())));
         }
         resolved.sort(Comparator.comparing(Update.Change::target, UpdateParser::comparePaths));
@@ -78,33 +78,41 @@ final class UpdatePath {
         return resolved;
     }
 
+    /** All levels share {@code before}, so that a long name is not copied for each. This method appends to it. */
     private void resolve(
-            FieldPath path, int part, String before, BsonValue here, RawDocument original, List<FieldPath> found) {
+            FieldPath path,
+            int part,
+            StringBuilder before,
+            BsonValue here,
+            RawDocument original,
+            List<FieldPath> found) {
         if (part == path.length()) {
-            memory.addPath(before, part);
-            found.add(FieldPath.of(before));
+            String plain = before.toString();
+            memory.addPath(plain, part);
+            found.add(FieldPath.of(plain));
             return;
         }
         context.interruption().check();
-        if (writtenLengths.get(part) && traversed.add(before)) {
+        if (writtenLengths.get(part) && traversed.add(before.toString())) {
             memory.addPath(before, 0);
         }
         String name = path.part(part);
-        String prefix = before.isEmpty() ? "" : before + ".";
+        int length = before.length();
+        String dot = before.isEmpty() ? "" : ".";
         if (!isPositional(name)) {
-            resolve(path, part + 1, prefix + name, child(here, path, part), original, found);
+            resolve(path, part + 1, before.append(dot).append(name), child(here, path, part), original, found);
             return;
         }
         if (name.equals("$")) {
-            int position =
-                    ArrayPosition.of(query, FieldPath.of(before), context).in(original);
+            int position = ArrayPosition.of(query, FieldPath.of(before.toString()), context)
+                    .in(original);
             if (position < 0) {
                 throw BAD_VALUE.because("The positional operator did not find the match needed from the query.");
             }
             BsonValue element = here.isArray() && position < here.asArray().size()
                     ? here.asArray().get(position)
                     : Values.MISSING;
-            resolve(path, part + 1, prefix + position, element, original, found);
+            resolve(path, part + 1, before.append(dot).append(position), element, original, found);
             return;
         }
         if (Values.isMissing(here)) {
@@ -121,7 +129,8 @@ final class UpdatePath {
             BsonValue element = here.asArray().get(i);
             if (identifier.isEmpty()
                     || arrayFilters.get(identifier).test(RawDocument.of(new BsonDocument(identifier, element)))) {
-                resolve(path, part + 1, prefix + i, element, original, found);
+                resolve(path, part + 1, before.append(dot).append(i), element, original, found);
+                before.setLength(length);
             }
         }
     }
