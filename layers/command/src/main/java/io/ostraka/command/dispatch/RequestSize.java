@@ -83,10 +83,17 @@ final class RequestSize {
     /** The paths of a diff are charged when it is converted to updates. */
     private static long oplogOperand(RawDocument entry, RawCursor operand) {
         RawCursor kind = entry.find("op");
+        RawCursor diff = operand.document().find("diff");
         return switch (kind != null && kind.type() == BsonType.STRING ? kind.string() : "") {
-            case "i", "n" -> 0;
+            case "n" -> 0;
+            case "i" -> {
+                // An insert runs as an upsert by _id. As a filter, it needs somewhat more than a constant.
+                RawCursor id = operand.document().find("_id");
+                yield id == null ? 0 : ParsedSize.ofConstant(id) * 5 / 4 + update(operand);
+            }
+            case "c" -> of(String.valueOf(operand.document().firstName()), Message.of(0, operand.document()));
             case "u" ->
-                operand.document().find("$v") != null && operand.document().find("diff") != null
+                operand.document().find("$v") != null && diff != null && diff.isDocument()
                         ? ParsedSize.ofConstant(operand)
                         : update(operand);
             default -> ParsedSize.of(operand);

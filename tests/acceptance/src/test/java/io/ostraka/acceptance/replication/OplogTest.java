@@ -271,6 +271,20 @@ class OplogTest {
     }
 
     @Test
+    void applyOpsAppliesAWholeDiffThatChangesAFieldOfItsFilter() {
+        things.insertMany(
+                List.of(Document.parse("{_id: 1, v: 1, a: [1, 2]}"), Document.parse("{_id: 2, v: 0, a: [1, 2]}")));
+        for (int id = 1; id <= 2; id++) {
+            Document entry = Document.parse("{op: 'u', o: {$v: 2, diff: {u: {v: 2}, sa: {a: true, l: 1}}}}")
+                    .append("ns", things.getNamespace().getFullName())
+                    .append("o2", new Document("_id", id).append("v", 1));
+            client.getDatabase("admin").runCommand(new Document("applyOps", List.of(entry)));
+        }
+        assertThat(things.find(gt("_id", 0)))
+                .containsExactly(Document.parse("{_id: 1, v: 2, a: [1]}"), Document.parse("{_id: 2, v: 0, a: [1, 2]}"));
+    }
+
+    @Test
     void membersShowTheSame() {
         try (Members members = new Members(folder.resolve("three"), 3)) {
             members.initiate(0, 1, 2);

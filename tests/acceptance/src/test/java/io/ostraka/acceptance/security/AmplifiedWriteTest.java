@@ -48,6 +48,8 @@ class AmplifiedWriteTest extends SmallServersFixture {
         String fields = "{" + join(900_000, i -> "f" + i + ": 1") + "}";
         for (String entry : List.of(
                 "op: 'd', o: #",
+                "op: 'i', o: {_id: #}",
+                "op: 'u', o: {$v: 1, $pull: {a: #}, diff: 1}",
                 "op: 'u', o: {$set: #}",
                 "op: 'u', o: {$v: 2, diff: {i: #}}",
                 "op: 'c', o: {create: 'v', validator: #}")) {
@@ -56,6 +58,19 @@ class AmplifiedWriteTest extends SmallServersFixture {
                     .as(entry)
                     .isEqualTo(EXCEEDED_MEMORY_LIMIT);
         }
+    }
+
+    @Test
+    void aLongNameIsNotCopiedForEachLevelBelowIt() throws IOException {
+        String name = "x".repeat(4_000_000);
+        String path = name + ".a".repeat(150);
+        String nested = "{" + name + ": " + "{a: ".repeat(150) + "#" + "}".repeat(151);
+        run("{insert: 'deep', documents: [" + nested.replace("#", "[1]") + "]}");
+        assertThat(update("deep", "{$set: {'" + path + ".$[]': 2}}").get("nModified"))
+                .isEqualTo(new BsonInt32(1));
+        assertThat(run("{find: 'deep', projection: " + nested.replace("#", "1") + "}")
+                        .get("cursor"))
+                .isNotNull();
     }
 
     @Test

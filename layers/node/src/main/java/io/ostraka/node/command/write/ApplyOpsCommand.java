@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonType;
 
 /**
  * Implements {@code applyOps} by running each oplog entry as a client command. mongorestore uses it to replay the
@@ -126,7 +128,7 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         if (object.find("$v") == null) {
             write(namespace, which, object, true, operation);
         } else if (diff != null && diff.isDocument()) {
-            UpdateDiff.forEachUpdate(diff.document(), change -> write(namespace, which, change, false, operation));
+            applyDiff(namespace, which, diff.document(), operation);
         } else {
             RawBuilder operators = new RawBuilder(object.size());
             for (RawCursor field = object.cursor(); field.next(); ) {
@@ -138,9 +140,27 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         }
     }
 
-    private void write(
+    /** A diff can become several updates, and the first can change a field of the filter. The others select by _id. */
+    private void applyDiff(Namespace namespace, RawDocument which, RawDocument diff, Operation operation) {
+        RawCursor id = which.find("_id");
+        AtomicReference<RawDocument> filter = new AtomicReference<>(which);
+        UpdateDiff.forEachUpdate(diff, change -> {
+            RawDocument reply = write(namespace, filter.get(), change, false, operation);
+            if (id != null && isLiteral(id) && reply.get("n").asNumber().intValue() > 0) {
+                filter.set(new RawBuilder().element(id).build());
+            }
+        });
+    }
+
+    private static boolean isLiteral(RawCursor condition) {
+        return condition.isDocument()
+                ? !String.valueOf(condition.document().firstName()).startsWith("$")
+                : condition.type() != BsonType.REGULAR_EXPRESSION;
+    }
+
+    private RawDocument write(
             Namespace namespace, RawDocument which, RawDocument update, boolean upsert, Operation operation) {
-        run(
+        return run(
                 namespace,
                 "update",
                 new RawBuilder(update.size() + 256)
@@ -156,7 +176,7 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
                 operation);
     }
 
-    private void run(Namespace namespace, String name, RawBuilder words, Operation operation) {
+    private RawDocument run(Namespace namespace, String name, RawBuilder words, Operation operation) {
         RawDocument body = new RawBuilder()
                 .put(name, namespace.collection())
                 .elements(words.build())
@@ -169,6 +189,7 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
             error.remove("index");
             throw CommandException.fromReply(error);
         }
+        return reply;
     }
 
     private static <R> RawDocument run(Command<R> command, Fields fields, Operation operation) {

@@ -25,6 +25,9 @@ final class UpdateDiff {
     /** About the heap that a part of a parsed path takes. */
     private static final long PATH_PART_BYTES = 512;
 
+    /** A repeated parent takes only a string, because siblings share its document. */
+    private static final long REPEATED_PART_BYTES = 64;
+
     private final Map<String, BsonValue> set = new LinkedHashMap<>();
     private final List<String> unset = new ArrayList<>();
     private final Map<String, Integer> lengths = new LinkedHashMap<>();
@@ -34,7 +37,10 @@ final class UpdateDiff {
     private final StringBuilder prefix = new StringBuilder();
 
     private long prefixParts;
-    private long pathParts;
+    /** The parts of the prefix that an earlier path included. */
+    private long chargedParts;
+
+    private long pathBytes;
     private long repeatedLength;
     private boolean validated;
 
@@ -47,7 +53,7 @@ final class UpdateDiff {
         UpdateDiff all = new UpdateDiff(updates);
         all.ofDocument(diff);
         // Charges all updates, so that their number is limited too.
-        QueryMemory.current().holdExpansion(all.repeatedLength + PATH_PART_BYTES * all.pathParts);
+        QueryMemory.current().holdExpansion(all.repeatedLength + all.pathBytes);
         all.validated = true;
         all.repeatedLength = 0;
         all.ofDocument(diff);
@@ -114,6 +120,7 @@ final class UpdateDiff {
         }
         prefix.setLength(outer);
         prefixParts -= parts(name);
+        chargedParts = Math.min(chargedParts, prefixParts);
     }
 
     private static long parts(String name) {
@@ -143,7 +150,8 @@ final class UpdateDiff {
 
     private void add(String name, Consumer<String> change) {
         repeatedLength += prefix.length();
-        pathParts += prefixParts + parts(name);
+        pathBytes += REPEATED_PART_BYTES * chargedParts + PATH_PART_BYTES * (prefixParts - chargedParts + parts(name));
+        chargedParts = prefixParts;
         if (validated) {
             change.accept(prefix + name);
             if (repeatedLength > MAX_REPEATED_LENGTH) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
@@ -25,6 +28,24 @@ class UpdateDiffTest {
         assertThatThrownBy(() -> convert(wideDiff().append("u", BsonBoolean.TRUE)))
                 .hasMessageContaining("must be an object");
         assertThat(fieldCounts).isEmpty();
+    }
+
+    @Test
+    void manyFieldsBelowADeepParentFitTheBudget() {
+        BsonDocument fields = new BsonDocument();
+        for (int i = 0; i < 10_000; i++) {
+            fields.put("f" + i, BsonBoolean.TRUE);
+        }
+        BsonDocument diff = BsonDocument.parse("{sa: ".repeat(40) + "{i: " + fields.toJson() + "}".repeat(41));
+        try (RequestMemory memory = new RequestMemory(new MemoryBudget(1 << 28), Clock.SYSTEM)) {
+            memory.query().reserveParsed(MemoryBudget.Use.PARSED, 1, () -> false, Clock.SYSTEM, 0);
+            long charged = memory.call(() -> {
+                convert(diff);
+                return memory.query().expandedBytes();
+            });
+            assertThat(charged).isPositive();
+        }
+        assertThat(fieldCounts).containsExactly(10_000);
     }
 
     private void convert(BsonDocument diff) {
