@@ -25,7 +25,7 @@ class WideUpdateTest {
         RawDocument full = nest(name, fields(0, 1_000));
         RawDocument empty = nest(name, RawDocument.EMPTY);
         BsonDocument whole =
-                BsonDocument.parse("{s: ['%s'], r: [], p: {s: [['%s']], r: [], t: []}}".formatted(name, name));
+                BsonDocument.parse("{s: ['" + name + "'], r: [], p: {s: [['" + name + "']], r: [], t: []}}");
         assertThat(between(full, empty).toBson()).isEqualTo(whole);
         assertThat(between(empty, full).toBson()).isEqualTo(whole);
     }

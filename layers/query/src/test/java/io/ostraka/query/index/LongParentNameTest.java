@@ -29,7 +29,7 @@ class LongParentNameTest {
 
     @Test
     void weightsAndLanguagesApplyBelowALongName() {
-        RawDocument document = doc("{%s: {a: 'a', b: {c: 'c', language: 'de'}}}".formatted(LONG));
+        RawDocument document = doc("{" + LONG + ": {a: 'a', b: {c: 'c', language: 'de'}}}");
         assertThat(weighted(Map.of("$**", 1, LONG + ".a", 5, "c", 9), document)).containsExactly("a 5 en", "c 1 de");
     }
 

@@ -19,9 +19,9 @@ class DetailBudgetTest {
     @Test
     void aValueIsNotRepeatedForEveryBrokenRule() {
         RawDocument document = new RawBuilder().put("a", LONG).build();
-        assertTruncated("{$or: %s}".formatted(Collections.nCopies(30, "{a: 1}")), document);
+        assertTruncated("{$or: " + Collections.nCopies(30, "{a: 1}") + "}", document);
         assertTruncated(
-                "{$jsonSchema: {anyOf: %s}}".formatted(Collections.nCopies(30, "{properties: {a: {type: 'null'}}}")),
+                "{$jsonSchema: {anyOf: " + Collections.nCopies(30, "{properties: {a: {type: 'null'}}}") + "}}",
                 document);
     }
 
@@ -32,8 +32,7 @@ class DetailBudgetTest {
             document.put("f" + i, i);
         }
         assertTruncated(
-                "{$jsonSchema: {patternProperties: {f: {type: 'string', title: '%s'}}}}".formatted(LONG),
-                document.build());
+                "{$jsonSchema: {patternProperties: {f: {type: 'string', title: '" + LONG + "'}}}}", document.build());
     }
 
     private static void assertTruncated(String validator, RawDocument document) {
