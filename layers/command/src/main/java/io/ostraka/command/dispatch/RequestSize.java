@@ -80,7 +80,6 @@ final class RequestSize {
         return total;
     }
 
-    /** The paths of a diff are charged when it is converted to updates. */
     private static long oplogOperand(RawDocument entry, RawCursor operand) {
         RawCursor kind = entry.find("op");
         RawCursor diff = operand.document().find("diff");

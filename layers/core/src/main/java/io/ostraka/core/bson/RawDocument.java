@@ -142,6 +142,15 @@ public final class RawDocument {
         return null;
     }
 
+    /** Counts the fields, or the elements of an array, by scanning them. */
+    public int count() {
+        int count = 0;
+        for (RawCursor element = cursor(); element.next(); ) {
+            count++;
+        }
+        return count;
+    }
+
     /** The value of the first element of a name, decoded, or null. */
     public BsonValue get(String name) {
         RawCursor cursor = find(name);

@@ -27,6 +27,9 @@ public sealed interface Update {
         }
     }
 
+    /** The {@code diff} of an oplog entry. */
+    record Diff(RawDocument diff) implements Update {}
+
     /** One operator at one path. */
     final class Change {
         private final String operator;

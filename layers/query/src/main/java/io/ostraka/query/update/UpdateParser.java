@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_UPDATE_OPERATORS;
 import static io.ostraka.core.error.ErrorCode.EMPTY_FIELD_NAME;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
@@ -25,6 +26,9 @@ import org.bson.BsonValue;
 
 /** Reads updates: operators, a replacement, or a pipeline. */
 public final class UpdateParser {
+    /** The place of the diff in the stage that applies it, which must be the only one. */
+    private static final List<String> DIFF_PATH = List.of("$_internalApplyOplogUpdate", "oplogUpdate", "diff");
+
     private UpdateParser() {}
 
     /**
@@ -38,12 +42,36 @@ public final class UpdateParser {
             if (!arrayFilters.isEmpty()) {
                 throw FAILED_TO_PARSE.because("arrayFilters may not be specified for pipeline-style updates");
             }
-            return new Update.Stages(Pipeline.parseUpdate(update.document(), variables));
+            return parsePipeline(update.document(), variables);
         }
         if (!update.isDocument()) {
             throw FAILED_TO_PARSE.because("Update argument must be either an object or an array");
         }
         return parse(update.document(), arrayFilters, variables);
+    }
+
+    /** Parses the stages of a pipeline update, given as an array's bytes. */
+    public static Update parsePipeline(RawDocument stages, Variables variables) {
+        RawCursor diff = stages.count() == 1 ? stages.find("0") : null;
+        for (String name : DIFF_PATH) {
+            diff = diff != null && diff.isDocument() ? diff.document().find(name) : null;
+        }
+        if (diff == null || !diff.isDocument()) {
+            return new Update.Stages(Pipeline.parseUpdate(stages, variables));
+        }
+        OplogDiff.validate(diff.document());
+        return new Update.Diff(diff.document());
+    }
+
+    /** Returns the stages of an update that applies the diff of an oplog entry's {@code o}. */
+    public static RawDocument stagesApplying(RawDocument oplogUpdate) {
+        return new RawBuilder(oplogUpdate.size() + 64)
+                .openDocument("0")
+                .openDocument(DIFF_PATH.get(0))
+                .put(DIFF_PATH.get(1), oplogUpdate)
+                .close()
+                .close()
+                .build();
     }
 
     /** Reads an update without variables. */

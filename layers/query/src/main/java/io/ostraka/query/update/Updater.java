@@ -68,7 +68,7 @@ public final class Updater {
 
     /** The document after the update, or nothing if it stays as it is, byte by byte. */
     public Optional<RawDocument> apply(RawDocument document) {
-        if (document.size() <= RequestMemory.EXEMPT_BYTES || update.isReplacement()) {
+        if (document.size() <= RequestMemory.EXEMPT_BYTES || update.isReplacement() || update instanceof Update.Diff) {
             return evaluate(document);
         }
         Predicate<RawCursor> decodes = _ -> true;
@@ -96,6 +96,7 @@ public final class Updater {
             case Update.Operators operators -> change(document, operators, false);
             case Update.Stages(var stages) ->
                 idFirst(withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id")));
+            case Update.Diff(var diff) -> idFirst(OplogDiff.apply(document, diff));
         };
         // As in MongoDB, a replacement is a no-op only if it is identical as sent, including _id.
         if (document.equals(update instanceof Update.Replacement(var replacement) ? replacement : after)) {
@@ -140,6 +141,7 @@ public final class Updater {
             case Update.Operators operators -> change(start, operators, true);
             case Update.Stages(var stages) ->
                 withId(Pipeline.applyToOne(stages, start, context.run()), base.get("_id"));
+            case Update.Diff(var diff) -> OplogDiff.apply(start, diff);
         };
         if (base.containsKey("_id")) {
             refuseOtherId(start, after);
@@ -320,8 +322,8 @@ public final class Updater {
         checkSize(document.size());
         RawCursor field = document.find("_id");
         checkIdType(field);
-        // Only a replacement can add a second _id; a document stored with two must stay updatable.
-        while (update.isReplacement() && field != null && field.next()) {
+        // Only a replacement or a diff can add a second _id; a document stored with two must stay updatable.
+        while ((update.isReplacement() || update instanceof Update.Diff) && field != null && field.next()) {
             if (field.nameEquals("_id")) {
                 throw ErrorCode.BAD_VALUE.because("can't have multiple _id fields in one document");
             }

@@ -7,7 +7,6 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.update.Update;
 import io.ostraka.query.update.UpdateContext;
@@ -55,7 +54,7 @@ public final class UpsertDocuments {
         Update update = switch (modification) {
             case Modification.Operators(var operators) -> UpdateParser.parse(operators, documents(arrayFilters), all);
             case Modification.Replacement(var document) -> UpdateParser.parse(document, documents(arrayFilters), all);
-            case Modification.Pipeline(var stages) -> new Update.Stages(Pipeline.parseUpdate(stages, all));
+            case Modification.Pipeline(var stages) -> UpdateParser.parsePipeline(stages, all);
         };
         return Updater.of(
                 update,

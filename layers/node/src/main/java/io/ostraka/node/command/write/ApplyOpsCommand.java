@@ -15,17 +15,16 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.collection.CreateCommand;
+import io.ostraka.query.update.UpdateParser;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import org.bson.BsonType;
 
 /**
  * Implements {@code applyOps} by running each oplog entry as a client command. mongorestore uses it to replay the
@@ -128,7 +127,10 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         if (object.find("$v") == null) {
             write(namespace, which, object, true, operation);
         } else if (diff != null && diff.isDocument()) {
-            applyDiff(namespace, which, diff.document(), operation);
+            write(
+                    namespace,
+                    new RawBuilder().put("q", which).putArray("u", UpdateParser.stagesApplying(object)),
+                    operation);
         } else {
             RawBuilder operators = new RawBuilder(object.size());
             for (RawCursor field = object.cursor(); field.next(); ) {
@@ -140,43 +142,25 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         }
     }
 
-    /** A diff can become several updates, and the first can change a field of the filter. The others select by _id. */
-    private void applyDiff(Namespace namespace, RawDocument which, RawDocument diff, Operation operation) {
-        RawCursor id = which.find("_id");
-        AtomicReference<RawDocument> filter = new AtomicReference<>(which);
-        UpdateDiff.forEachUpdate(diff, change -> {
-            RawDocument reply = write(namespace, filter.get(), change, false, operation);
-            if (id != null && isLiteral(id) && reply.get("n").asNumber().intValue() > 0) {
-                filter.set(new RawBuilder().element(id).build());
-            }
-        });
-    }
-
-    private static boolean isLiteral(RawCursor condition) {
-        return condition.isDocument()
-                ? !String.valueOf(condition.document().firstName()).startsWith("$")
-                : condition.type() != BsonType.REGULAR_EXPRESSION;
-    }
-
-    private RawDocument write(
+    private void write(
             Namespace namespace, RawDocument which, RawDocument update, boolean upsert, Operation operation) {
-        return run(
+        write(namespace, new RawBuilder().put("q", which).put("u", update).put("upsert", upsert), operation);
+    }
+
+    private void write(Namespace namespace, RawBuilder statement, Operation operation) {
+        run(
                 namespace,
                 "update",
-                new RawBuilder(update.size() + 256)
+                new RawBuilder()
                         .openArray("updates")
-                        .openDocument("0")
-                        .put("q", which)
-                        .put("u", update)
-                        .put("upsert", upsert)
-                        .close()
+                        .put("0", statement.build())
                         .close()
                         .put("bypassDocumentValidation", true)
                         .put("bypassEmptyTsReplacement", true),
                 operation);
     }
 
-    private RawDocument run(Namespace namespace, String name, RawBuilder words, Operation operation) {
+    private void run(Namespace namespace, String name, RawBuilder words, Operation operation) {
         RawDocument body = new RawBuilder()
                 .put(name, namespace.collection())
                 .elements(words.build())
@@ -189,7 +173,6 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
             error.remove("index");
             throw CommandException.fromReply(error);
         }
-        return reply;
     }
 
     private static <R> RawDocument run(Command<R> command, Fields fields, Operation operation) {

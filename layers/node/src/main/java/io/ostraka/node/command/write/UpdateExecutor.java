@@ -19,7 +19,6 @@ import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.update.Update;
 import io.ostraka.query.update.UpdateContext;
@@ -147,7 +146,7 @@ public final class UpdateExecutor {
                 if (arrayFilters.isPresent()) {
                     throw FAILED_TO_PARSE.because("arrayFilters may not be specified for pipeline-style updates");
                 }
-                yield new Update.Stages(Pipeline.parseUpdate(stages, variables));
+                yield UpdateParser.parsePipeline(stages, variables);
             }
         };
     }
