@@ -18,8 +18,11 @@ public final class Difference {
     public static final RawDocument REPLACEMENT =
             new RawBuilder(24).put("replace", true).build();
 
-    /** Present if top-level fields changed their order, which paths cannot express. A reordered subdocument is set whole. */
-    public static final String REORDERED = "o";
+    /**
+     * Present if the paths cannot express the change: top-level fields changed their order, or a name in a path contains a
+     * dot. A reordered subdocument is set whole.
+     */
+    public static final String INEXACT = "o";
 
     /** Each nested path repeats its parents' names. Beyond this total, further subdocuments and arrays are set whole. */
     static final int MAX_NESTED_PATH_BYTES = 1 << 20;
@@ -32,6 +35,7 @@ public final class Difference {
     private final List<String> fresh = new ArrayList<>();
 
     private boolean nested;
+    private boolean dottedName;
 
     private long nestedPathBytes;
     private final FieldLookup oldFields;
@@ -44,32 +48,24 @@ public final class Difference {
 
     /** The paths that differ. */
     public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
-        if (operators.isEmpty() && (isTooWide(before) || isTooWide(after))) {
+        if (operators.isEmpty() && Math.max(before.count(), after.count()) > MAX_PIPELINE_FIELDS) {
             return REPLACEMENT;
         }
         Difference difference = new Difference(before, after);
         RawBuilder builder = new RawBuilder(64);
-        boolean reordered = !difference.walk("", before, after);
-        if (reordered) {
-            builder.put(REORDERED, true);
+        boolean inexact = !difference.walk("", before, after) || difference.dottedName;
+        if (inexact) {
+            builder.put(INEXACT, true);
         }
         put(builder, "s", difference.set);
         put(builder, "r", difference.removed);
         if (!difference.fresh.isEmpty()) {
             put(builder, "n", difference.fresh);
         }
-        if (difference.nested || reordered) {
+        if (difference.nested || inexact) {
             builder.put(UpdatedPaths.FIELD, UpdatedPaths.between(before, after, operators));
         }
         return builder.build();
-    }
-
-    private static boolean isTooWide(RawDocument document) {
-        int fields = 0;
-        for (RawCursor field = document.cursor(); field.next(); ) {
-            fields++;
-        }
-        return fields > MAX_PIPELINE_FIELDS;
     }
 
     /** Whether an update with this difference can have changed one of the paths. */
@@ -153,6 +149,7 @@ public final class Difference {
     }
 
     private boolean reservePath(String prefix, RawCursor field) {
+        dottedName |= field.name().contains(".");
         if (prefix.isEmpty()) {
             return true;
         }

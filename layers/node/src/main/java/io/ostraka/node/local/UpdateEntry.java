@@ -35,7 +35,7 @@ final class UpdateEntry {
      * @param after the document after the update
      */
     static RawDocument of(RawDocument paths, RawDocument after) {
-        if (paths.find("replace") != null || paths.find(Difference.REORDERED) != null) {
+        if (paths.find("replace") != null || paths.find(Difference.INEXACT) != null) {
             return after;
         }
         UpdateEntry entry = new UpdateEntry(new FieldLookup(after));
@@ -59,11 +59,11 @@ final class UpdateEntry {
 
     private void set(String path, RawDocument document, boolean isNew) {
         RawCursor whole = fields.find(document, path);
-        if (whole != null) {
+        if (whole != null && !isNested(path, document)) {
             (isNew ? fresh : changed).put(path, whole);
             return;
         }
-        // Names may have dots of their own: the shortest that is a document with the rest is meant.
+        // In the entries of earlier releases, a name can contain dots.
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
             RawCursor outer = fields.findPrefix(document, path, dot);
             if (outer != null && outer.isDocument()) {
@@ -71,6 +71,21 @@ final class UpdateEntry {
                 return;
             }
         }
+    }
+
+    /** Whether a path exists when each of its dots separates two names. */
+    private boolean isNested(String path, RawDocument document) {
+        RawDocument parent = document;
+        int start = 0;
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', start)) {
+            RawCursor child = fields.find(parent, path.substring(start, dot));
+            if (child == null || !child.isDocument()) {
+                return false;
+            }
+            parent = child.document();
+            start = dot + 1;
+        }
+        return start > 0 && fields.find(parent, path.substring(start)) != null;
     }
 
     private void remove(String path, RawDocument document) {

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a member shows in its database {@code local}, above all the oplog. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -282,6 +285,51 @@ class OplogTest {
         }
         assertThat(things.find(gt("_id", 0)))
                 .containsExactly(Document.parse("{_id: 1, v: 2, a: [1]}"), Document.parse("{_id: 2, v: 0, a: [1, 2]}"));
+    }
+
+    /** The expected documents are those of MongoDB 8.0. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            a: [[1, 2, 3], 4, 5] | sa: {a: true, l: 2, s0: {a: true, l: 2}, u1: 6} | a: [[1, 2], 6]
+            a: [1]               | sa: {a: true, u2: 3}                            | a: [1, null, 3]
+            x: 0, a: 1           | i: {y: 2, x: 1}                                 | a: 1, y: 2, x: 1
+            a: 1                 | u: {b: 2}                                       | a: 1, b: 2
+            a: {b: 1}, 'a.b': 2  | d: {'a.b': false}                               | a: {b: 1}
+            'a.b': 1             | u: {'a.b': 2}                                   | 'a.b': 2
+            a: {'': 1}           | sa: {u: {'': 2}}                                | a: {'': 2}
+            a: 1                 | sa: {u: {b: 2}}, sc: {u: {b: 2}}                | a: null
+            """)
+    void applyOpsAppliesADiffAsOneUpdate(String before, String diff, String after) {
+        things.deleteMany(new Document());
+        things.insertOne(Document.parse("{_id: 1, " + before + "}"));
+        applyDiff(diff);
+        assertThat(things.find().first().toJson())
+                .isEqualTo(Document.parse("{_id: 1, " + after + "}").toJson());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"sb: {u: true}", "x: {}", "sa: {a: true, ux: 1}", "sa: {a: true, u999999999: 1}", "i: {_id: 2}"})
+    void anInvalidDiffChangesNothing(String diff) {
+        things.deleteMany(new Document());
+        things.insertOne(Document.parse("{_id: 1, a: [1]}"));
+        assertThatThrownBy(() -> applyDiff("u: {c: 1}, " + diff)).isInstanceOf(MongoCommandException.class);
+        assertThat(things.find()).containsExactly(Document.parse("{_id: 1, a: [1]}"));
+    }
+
+    private void applyDiff(String diff) {
+        Document entry = Document.parse("{op: 'u', o2: {_id: 1}, o: {$v: 2, diff: {" + diff + "}}}")
+                .append("ns", things.getNamespace().getFullName());
+        client.getDatabase("admin").runCommand(new Document("applyOps", List.of(entry)));
+    }
+
+    @Test
+    void aDottedNameIsNotConfusedWithAPath() {
+        things.insertOne(Document.parse("{_id: 1, a: {b: 1}, 'a.b': 2}"));
+        things.updateOne(eq("_id", 1), set("a.b", 5));
+        things.updateOne(eq("_id", 1), List.of(Document.parse("{$replaceWith: {a: '$a'}}")));
+        assertThat(each(entries(), entry -> entry.get("o")))
+                .endsWith(Document.parse("{$v: 2, diff: {sa: {u: {b: 5}}}}"), Document.parse("{_id: 1, a: {b: 5}}"));
     }
 
     @Test
