@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.check.Check;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -19,20 +20,63 @@ public final class FieldLookup {
     private static final int MIN_SORTED_BYTES = 512;
     private static final int LONG_NAME_LENGTH = 64;
 
+    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
+    private final RawDocument root;
     private final byte[] bytes;
     private final Map<Integer, int[]> namesByDocument = new HashMap<>();
     private final Map<Integer, BitSet> nameLengthsByDocument = new HashMap<>();
+    private final Map<Integer, FieldLookup> decodedNamesByDocument = new HashMap<>();
+    private final Map<Integer, int[]> namesByArray = new HashMap<>();
     private int scans;
 
     public FieldLookup(RawDocument root) {
+        this.root = root;
         bytes = root.array();
     }
 
     /** Returns the first field of this name, or null. {@code document} must be the root or a part of it. */
     public @Nullable RawCursor find(RawDocument document, String name) {
-        if (document.size() < MIN_SORTED_BYTES || scans++ < SCANS_BEFORE_SORTING) {
+        if (prefersScan(document)) {
             return document.find(name);
         }
+        if (name.indexOf(REPLACEMENT_CHARACTER) < 0) {
+            return search(document, name);
+        }
+        FieldLookup decoded = decodedNamesByDocument.computeIfAbsent(document.offset(), _ -> decodedNames(document));
+        RawCursor offset = decoded.search(decoded.root, name);
+        return offset == null ? null : document.cursor().seek(offset.int32());
+    }
+
+    /** Returns the element at a position that exists. {@code array} must be a part of the root. */
+    public RawCursor element(RawDocument array, int position) {
+        RawCursor element = array.cursor();
+        if (!prefersScan(array)) {
+            return element.seek(namesByArray.computeIfAbsent(array.offset(), _ -> nameOffsets(array))[position] - 1);
+        }
+        for (int i = 0; i <= position; i++) {
+            Check.that(element.next(), "an array position exists");
+        }
+        return element;
+    }
+
+    private boolean prefersScan(RawDocument document) {
+        return document.size() < MIN_SORTED_BYTES || scans++ < SCANS_BEFORE_SORTING;
+    }
+
+    /** Maps names to their elements' offsets if they may be invalid UTF-8, which has other bytes after decoding. */
+    private static FieldLookup decodedNames(RawDocument document) {
+        RawBuilder offsets = new RawBuilder();
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            String name = field.name();
+            if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+                offsets.put(name, field.elementOffset());
+            }
+        }
+        return new FieldLookup(offsets.build());
+    }
+
+    private @Nullable RawCursor search(RawDocument document, String name) {
         int[] names = namesByDocument.computeIfAbsent(document.offset(), _ -> sortedNames(document));
         byte[] wanted = (name + '\0').getBytes(StandardCharsets.UTF_8);
         int low = 0;
@@ -45,11 +89,9 @@ public final class FieldLookup {
                 high = middle;
             }
         }
-        if (low < names.length && compare(names[low], wanted, 0) == 0) {
-            return document.cursor().seek(names[low] - 1);
-        }
-        // A name that is not valid UTF-8 has other bytes after decoding.
-        return name.indexOf(0xFFFD) < 0 ? null : document.find(name);
+        return low < names.length && compare(names[low], wanted, 0) == 0
+                ? document.cursor().seek(names[low] - 1)
+                : null;
     }
 
     /** Finds the field named by the start of a path. Trying every dot of a long path does not copy every prefix. */
@@ -69,12 +111,16 @@ public final class FieldLookup {
         return lengths;
     }
 
-    private int[] sortedNames(RawDocument document) {
+    private static int[] nameOffsets(RawDocument document) {
         IntStream.Builder offsets = IntStream.builder();
         for (RawCursor field = document.cursor(); field.next(); ) {
             offsets.add(field.nameOffset());
         }
-        int[] names = offsets.build().toArray();
+        return offsets.build().toArray();
+    }
+
+    private int[] sortedNames(RawDocument document) {
+        int[] names = nameOffsets(document);
         sort(Arrays.copyOf(names, names.length), names, 0, names.length);
         return names;
     }

@@ -37,6 +37,28 @@ class FieldLookupTest {
                 .containsExactly(1, 999);
     }
 
+    @Test
+    void findsANameThatIsNotValidUtf8ByItsDecodedForm() {
+        RawDocument root = fields().put("xy", 7).build();
+        root.array()[root.find("xy").nameOffset() + 1] = (byte) 0xFF;
+        FieldLookup lookup = new FieldLookup(root);
+        for (int i = 0; i < 100; i++) {
+            assertThat(lookup.find(root, "x\ufffd").int32()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void findsArrayElementsInAnyOrder() {
+        RawBuilder builder = new RawBuilder().openArray("a");
+        IntStream.range(0, 300).forEach(i -> builder.put(Integer.toString(i), i));
+        RawDocument root = builder.close().build();
+        FieldLookup lookup = new FieldLookup(root);
+        random.ints(100, 0, 300)
+                .forEach(i -> assertThat(
+                                lookup.element(root.find("a").document(), i).int32())
+                        .isEqualTo(i));
+    }
+
     private RawBuilder fields() {
         RawBuilder document = new RawBuilder();
         for (int i = 0; i < 300; i++) {
@@ -47,7 +69,7 @@ class FieldLookupTest {
 
     private String name() {
         StringBuilder name = new StringBuilder();
-        random.ints(random.nextInt(5), 0, 4).forEach(letter -> name.append("ab.é".charAt(letter)));
+        random.ints(random.nextInt(5), 0, 4).forEach(letter -> name.append("a\ufffd.é".charAt(letter)));
         return name.toString();
     }
 }

@@ -4,7 +4,6 @@ import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.check.Check;
 import io.ostraka.node.change.UpdatedPaths;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -41,7 +40,7 @@ final class UpdateDescription {
         }
         BsonArray truncated = new BsonArray();
         for (BsonValue path : paths.getArray(UpdatedPaths.TRUNCATED)) {
-            int size = valueAt(after, path.asArray()).value().asArray().size();
+            int size = valueAt(after, path.asArray()).document().count();
             truncated.add(new BsonDocument("field", new BsonString(dotted(path.asArray())))
                     .append("newSize", new BsonInt32(size)));
         }
@@ -76,10 +75,6 @@ final class UpdateDescription {
         if (part.isString()) {
             return Objects.requireNonNull(fields.find(parent, part.asString().getValue()));
         }
-        RawCursor element = parent.cursor();
-        for (int i = 0; i <= part.asInt32().getValue(); i++) {
-            Check.that(element.next(), "an updated array position exists");
-        }
-        return element;
+        return fields.element(parent, part.asInt32().getValue());
     }
 }
