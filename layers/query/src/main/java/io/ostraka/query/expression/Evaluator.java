@@ -16,6 +16,9 @@ import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -29,6 +32,8 @@ public final class Evaluator {
 
     /** Decoding a field of a document up to this size needs no memory reservation. */
     private static final int SMALL_DOCUMENT_BYTES = 4 << 10;
+
+    private static final int MAX_SCANNED_VARIABLES = 8;
 
     private final EvaluationMemory memory;
 
@@ -87,17 +92,25 @@ public final class Evaluator {
             case Expression.Conditional(var test, var then, var otherwise) ->
                 value(Values.isTrue(value(test, scope)) ? then : otherwise, scope);
             case Expression.Switch branches -> branch(branches, scope);
-            case Expression.Let(var variables, var in) -> {
-                Scope inner = scope;
-                for (Expression.Entry variable : variables) {
-                    inner = inner.with(variable.name(), value(variable.value(), scope));
-                }
-                yield value(in, inner);
-            }
+            case Expression.Let(var variables, var in) -> value(in, bind(variables, scope));
             case Expression.MapEach each -> map(each, scope);
             case Expression.FilterEach each -> filter(each, scope);
             case Expression.Reduce reduce -> reduce(reduce, scope);
         };
+    }
+
+    private Scope bind(List<Expression.Entry> variables, Scope scope) {
+        memory.addWork(variables.size());
+        if (variables.size() > MAX_SCANNED_VARIABLES) {
+            Map<String, BsonValue> values = HashMap.newHashMap(variables.size());
+            variables.forEach(variable -> values.put(variable.name(), value(variable.value(), scope)));
+            return scope.with(values);
+        }
+        Scope inner = scope;
+        for (Expression.Entry variable : variables) {
+            inner = inner.with(variable.name(), value(variable.value(), scope));
+        }
+        return inner;
     }
 
     /** Evaluates on a document without variables. */

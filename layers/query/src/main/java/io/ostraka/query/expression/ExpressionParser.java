@@ -15,8 +15,6 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,10 +30,12 @@ public final class ExpressionParser {
     private static final Set<String> SYSTEM_VARIABLES =
             Set.of("ROOT", "CURRENT", "NOW", "CLUSTER_TIME", "REMOVE", "USER_ROLES");
 
-    private final Set<String> variables;
+    /** The variables of each enclosing operator. The sets are shared, because one can hold most of a request. */
+    private final List<Set<String>> variables;
+
     private final Map<String, BsonValue> constants;
 
-    private ExpressionParser(Set<String> variables, Map<String, BsonValue> constants) {
+    private ExpressionParser(List<Set<String>> variables, Map<String, BsonValue> constants) {
         this.variables = variables;
         this.constants = constants;
     }
@@ -47,7 +47,7 @@ public final class ExpressionParser {
 
     /** Reads an expression that may use these variables, beside those every expression has. */
     public static Expression parse(BsonValue value, Variables variables) {
-        return new ExpressionParser(Set.of(), variables.values()).read(value);
+        return new ExpressionParser(List.of(), variables.values()).read(value);
     }
 
     /** Every operator there is, sorted. */
@@ -63,11 +63,18 @@ public final class ExpressionParser {
     }
 
     ExpressionParser with(Set<String> more) {
-        Set<String> all = new HashSet<>(variables);
-        all.addAll(more);
-        Map<String, BsonValue> left = new HashMap<>(constants);
-        left.keySet().removeAll(more);
-        return new ExpressionParser(all, left);
+        List<Set<String>> all = new ArrayList<>(variables);
+        all.add(more);
+        return new ExpressionParser(all, constants);
+    }
+
+    private boolean isBound(String name) {
+        for (Set<String> names : variables) {
+            if (names.contains(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Expression read(BsonValue value) {
@@ -94,21 +101,20 @@ public final class ExpressionParser {
 
     /** A path below {@code $$CURRENT}, which is the document unless an enclosing operator binds it. */
     private Expression current(FieldPath path) {
-        return variables.contains("CURRENT")
-                ? new Expression.Variable("CURRENT", Optional.of(path))
-                : new Expression.Field(path);
+        return isBound("CURRENT") ? new Expression.Variable("CURRENT", Optional.of(path)) : new Expression.Field(path);
     }
 
     private Expression variable(String text) {
         int dot = text.indexOf('.');
         String name = dot < 0 ? text : text.substring(0, dot);
         checkName(name, true);
-        BsonValue constant = constants.get(name);
+        boolean bound = isBound(name);
+        BsonValue constant = bound ? null : constants.get(name);
         if (constant != null) {
             return new Expression.Literal(
                     dot < 0 ? constant : Evaluator.field(constant, path(text.substring(dot + 1), true), 0));
         }
-        if (!variables.contains(name) && !SYSTEM_VARIABLES.contains(name)) {
+        if (!bound && !SYSTEM_VARIABLES.contains(name)) {
             throw UNDEFINED_VARIABLE.because("Use of undefined variable: %s", name);
         }
         if (dot < 0) {

@@ -69,6 +69,7 @@ public record Variables(Map<String, BsonValue> values) {
 
     /** These and more, of which the newer ones hide those of the same name. */
     public Variables with(Map<String, BsonValue> more) {
+        QueryMemory.checkInterruptedBefore(values.size());
         Map<String, BsonValue> all = new HashMap<>(values);
         all.putAll(more);
         return new Variables(all);

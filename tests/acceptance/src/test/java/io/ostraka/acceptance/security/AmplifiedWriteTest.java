@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,18 @@ class AmplifiedWriteTest extends SmallServersFixture {
                     .as(entry)
                     .isEqualTo(EXCEEDED_MEMORY_LIMIT);
         }
+    }
+
+    @Test
+    void variablesAreNotCopiedForEachScope() throws IOException {
+        String inner =
+                "{$let: {vars: {v1: 7}, in: ".repeat(80) + "{$add: ['$$v0', '$$v1', '$$v99999']}" + "}}".repeat(80);
+        String outer = "{$let: {vars: {" + join(100_000, i -> "v" + i + ": " + i) + "}, in: " + inner + "}}";
+        assertThat(run("{aggregate: 1, pipeline: [{$documents: [{}]}, {$set: {r: " + outer + "}}], cursor: {}}")
+                        .toBson()
+                        .getDocument("cursor")
+                        .getArray("firstBatch"))
+                .containsExactly(BsonDocument.parse("{r: 100006}"));
     }
 
     @Test
