@@ -109,7 +109,11 @@ public final class AnalyzerCommands {
         RunContext context = opener.spilling(opener.context(operation), true, operation);
         try (SnapshotOpener.Opened opened = opener.open(operation, request.namespace())) {
             ForeignCollections collections = ForeignReads.in(
-                            operation, opened.view(), request.namespace().database(), context)
+                            operation,
+                            opened.view(),
+                            views.catalog(),
+                            request.namespace().database(),
+                            context)
                     .foreign();
             return new ShardKeyAnalyzer(
                             request.key(),

@@ -15,6 +15,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.command.support.DocumentCursor;
@@ -234,10 +235,11 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                             : request.pipeline().getFirst().firstName());
         }
         SnapshotOpener.Opened opened = open(request, pipeline, plain, operation);
-        RunContext context = ForeignReads.in(operation, opened.view(), request.database(), plain);
+        Catalog current = reading.currentCatalog();
+        RunContext context = ForeignReads.in(operation, opened.view(), current, request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
-                ForeignReads.checkColocated(request, pipeline, opened.view(), operation);
+                ForeignReads.checkColocated(request, pipeline, opened.view(), current, operation);
             }
             boolean joinsOnKey = pipeline.readsOthers()
                     && operation.options().shardVersion().isPresent()

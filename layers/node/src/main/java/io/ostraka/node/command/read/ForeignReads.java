@@ -7,7 +7,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.Selection;
@@ -26,28 +28,34 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 
-/** Reads other collections from the command's snapshot. */
+/**
+ * Reads other collections from the command's snapshot. Views have their current definition even in an earlier snapshot,
+ * because an earlier one may show what the user can no longer read.
+ */
 public final class ForeignReads implements ForeignCollections {
     private final View view;
+    private final Catalog current;
     private final String database;
     private final RunContext context;
     private final Permit permit;
 
-    private ForeignReads(View view, String database, RunContext context, Permit permit) {
+    private ForeignReads(View view, Catalog current, String database, RunContext context, Permit permit) {
         this.permit = permit;
         this.view = view;
+        this.current = current;
         this.database = database;
         this.context = context;
     }
 
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
-    public static RunContext in(Operation operation, View view, String database, RunContext context) {
-        return context.with(
-                new ForeignReads(view, database, context, operation.client().permit()));
+    public static RunContext in(Operation operation, View view, Catalog current, String database, RunContext context) {
+        return context.with(new ForeignReads(
+                view, current, database, context, operation.client().permit()));
     }
 
     /** Refuses a router's pipeline unless this shard holds all foreign documents that it can join. */
-    static void checkColocated(AggregateRequest request, Pipeline pipeline, View view, Operation operation) {
+    static void checkColocated(
+            AggregateRequest request, Pipeline pipeline, View view, Catalog current, Operation operation) {
         if (operation.options().shardVersion().isEmpty()) {
             return;
         }
@@ -59,6 +67,7 @@ public final class ForeignReads implements ForeignCollections {
                     pipeline,
                     source.get().key(),
                     join -> view.find(new Namespace(request.database(), join.collection()))
+                            .filter(entry -> !isView(current, entry.namespace()))
                             .flatMap(CollectionEntry::ownership)
                             .filter(foreign -> holdsMatches(source.get(), join, foreign))
                             .isPresent());
@@ -71,13 +80,19 @@ public final class ForeignReads implements ForeignCollections {
         }
         for (String name : Pipeline.collectionsNamed(request.pipeline())) {
             Namespace foreign = new Namespace(request.database(), name);
-            if (view.readable(foreign)
-                    .filter(entry -> !entry.isView() && entry.ownership().isEmpty())
-                    .isEmpty()) {
+            if (isView(current, foreign)
+                    || view.readable(foreign)
+                            .filter(entry ->
+                                    !entry.isView() && entry.ownership().isEmpty())
+                            .isEmpty()) {
                 throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
                         "%s is not an unsharded collection on this shard, so the router must join it", foreign);
             }
         }
+    }
+
+    private static boolean isView(Catalog catalog, Namespace namespace) {
+        return catalog.find(namespace).filter(CollectionEntry::isView).isPresent();
     }
 
     private static boolean holdsMatches(Ownership local, KeyJoins.Join join, Ownership foreign) {
@@ -92,7 +107,7 @@ public final class ForeignReads implements ForeignCollections {
     public DocumentStream read(Optional<String> collection, List<RawDocument> stages, BsonDocument let) {
         RunContext own = context.with(this);
         Optional<ResolvedView> shown =
-                collection.flatMap(name -> ResolvedView.of(view.catalog(), new Namespace(database, name)));
+                collection.flatMap(name -> ResolvedView.of(current, new Namespace(database, name)));
         shown.ifPresent(resolved -> {
             Namespace name = new Namespace(database, collection.orElseThrow());
             ViewBoundary.enter(permit, name, resolved.source(), resolved.pipeline());
@@ -106,7 +121,8 @@ public final class ForeignReads implements ForeignCollections {
         }
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
         permit.check(source);
-        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(view.readable(source)));
+        Optional<ReadableCollection> stored = view.readable(source).filter(entry -> !entry.isView());
+        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(stored));
         FindQuery query = new FindQuery(
                 pushdown.filter(),
                 pushdown.sort(),
@@ -119,8 +135,7 @@ public final class ForeignReads implements ForeignCollections {
                 context.collation(),
                 pushdown.told());
         Selection selection = Selection.of(query, own);
-        DocumentStream documents = view.readable(source)
-                .map(entry -> selection.open(view, entry))
+        DocumentStream documents = stored.map(entry -> selection.open(view, entry))
                 .map(Execution::documents)
                 .orElseGet(() -> DocumentStream.of(List.of()));
         return ChargedStream.ofPipeline(pushdown.rest().open(documents, own), all, let, own);

@@ -15,6 +15,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
@@ -130,7 +131,8 @@ public final class QueryExplainer {
                 new Namespace(request.database(), request.collection().orElse("cmd.aggregate"));
         try (SnapshotOpener.Opened opened =
                 AggregateCommand.open(reading, request, pipeline.readsOthers(), operation)) {
-            ForeignReads.checkColocated(request, pipeline, opened.view(), operation);
+            Catalog current = reading.currentCatalog();
+            ForeignReads.checkColocated(request, pipeline, opened.view(), current, operation);
             Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
             FindQuery query =
                     AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));
@@ -142,6 +144,7 @@ public final class QueryExplainer {
             RunContext context = ForeignReads.in(
                     operation,
                     opened.view(),
+                    current,
                     request.database(),
                     reading.context(operation).with(query.collation()));
             Selection selection = Selection.of(query, context);

@@ -23,6 +23,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.node.apply.PastState;
 import io.ostraka.node.catalog.Buckets;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.ResolvedView;
@@ -232,6 +233,11 @@ public final class SnapshotOpener {
                 .map(concern -> concern.get(field))
                 .filter(BsonTimestamp.class::isInstance)
                 .map(BsonTimestamp.class::cast);
+    }
+
+    /** Returns the latest catalog, which defines views for reads at any time. */
+    public Catalog currentCatalog() {
+        return views.catalog();
     }
 
     /** Resolves a view. For a router it throws CommandOnShardedViewNotSupportedOnMongod with the definition. */
