@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * replies. Thread-safe.
  */
 public final class Dispatcher {
+    /** The arrays of the write commands, which stay outside the body if they are sent as document sequences. */
+    private static final Set<String> BATCH_FIELDS = Set.of("documents", "updates", "deletes", "ops", "nsInfo");
+
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
     /** How far ahead a client's {@code $clusterTime} may be: a year, as in MongoDB. */
@@ -201,9 +204,11 @@ public final class Dispatcher {
     }
 
     private RawDocument runOrThrow(
-            Message message, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
+            Message received, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
+        reserveParsed(received, client);
+        // Forwarding and the audit log use only the body, and must see the request that was authorized.
+        Message message = client.ofCluster() ? received : received.withSequencesInBody(BATCH_FIELDS);
         RawDocument sent = message.body();
-        reserveParsed(message, client);
         GenericFields own = GenericFields.parse(sent);
         own.clusterTime().ifPresent(heard -> hear(heard, sent, client));
         if (client.ofCluster()) {

@@ -97,7 +97,6 @@ final class Listings {
                 .cursor();
         if (!stage.next()
                 || !stage.isDocument()
-                || fields.sequenceNames().contains("pipeline")
                 || Unambiguous.mayBeSet(stage.document(), "allUsers")
                 || Unambiguous.mayBeSet(stage.document(), "users")) {
             return false;

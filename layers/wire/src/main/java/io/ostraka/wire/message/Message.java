@@ -1,8 +1,12 @@
 package io.ostraka.wire.message;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One OP_MSG, already checked: the body, and the document sequences that came beside it by field name. The documents
@@ -34,6 +38,27 @@ public record Message(
 
     public boolean has(int flag) {
         return (flags & flag) != 0;
+    }
+
+    /** Returns this message with every document sequence but those of these names as an array in the body. */
+    public Message withSequencesInBody(Set<String> except) {
+        if (except.containsAll(sequences.keySet())) {
+            return this;
+        }
+        RawBuilder merged = new RawBuilder().elements(body);
+        Map<String, List<RawDocument>> kept = new HashMap<>();
+        new TreeMap<>(sequences).forEach((name, documents) -> {
+            if (except.contains(name)) {
+                kept.put(name, documents);
+                return;
+            }
+            merged.openArray(name);
+            for (int i = 0; i < documents.size(); i++) {
+                merged.put(Integer.toString(i), documents.get(i));
+            }
+            merged.close();
+        });
+        return new Message(requestId, responseTo, flags, merged.build(), kept);
     }
 
     /** Whether this request is a statement of a transaction. Its fields may not have been validated yet. */

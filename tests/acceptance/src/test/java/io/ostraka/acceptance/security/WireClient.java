@@ -60,8 +60,12 @@ final class WireClient implements AutoCloseable {
     }
 
     RawDocument send(RawDocument command) {
+        return send(Message.of(1, command));
+    }
+
+    RawDocument send(Message message) {
         try {
-            link.send(FrameEncoder.encode(Message.of(1, command)));
+            link.send(FrameEncoder.encode(message));
             byte[] reply = link.arrives(TIMEOUT.toNanos()) ? link.receive() : null;
             if (reply == null) {
                 throw new EOFException("no reply");
