@@ -213,7 +213,7 @@ public final class RoleBasedAccess implements AccessControl {
                     command.name(), String.valueOf(wrong.getMessage()));
         } catch (CommandException error) {
             if (error.code() == ErrorCode.UNAUTHORIZED) {
-                audit.denial(command, fields, client.as(login.user()));
+                audit.denial(command, fields, client.as(login.user()), error);
             }
             throw error;
         }

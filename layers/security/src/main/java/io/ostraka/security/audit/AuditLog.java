@@ -6,6 +6,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.Secrets;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.LogFiles;
 import io.ostraka.core.log.LogEvent;
@@ -29,6 +30,7 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,22 +158,31 @@ public final class AuditLog {
             }
             boolean fits =
                     arguments.size() < MAX_ARGUMENTS && field.nameLength() + field.valueSize() <= MAX_ARGUMENT_BYTES;
-            if (fits || (succeeded && (field.nameEquals("roles") || field.nameEquals("privileges")))) {
-                arguments.putIfAbsent(field.name(), field.value());
-            } else {
+            boolean kept = fits || (succeeded && (field.nameEquals("roles") || field.nameEquals("privileges")));
+            if (!kept || !tryAdd(arguments, field)) {
                 details.put("truncated", BsonBoolean.TRUE);
             }
         }
         details.put("args", arguments);
     }
 
-    public void denial(Command<?> command, Fields fields, Client client) {
-        BsonDocument details = describe(command, fields);
+    /** A command need not decode every argument, so a malformed one must not prevent its event. */
+    private static boolean tryAdd(BsonDocument arguments, RawCursor field) {
+        try {
+            arguments.putIfAbsent(field.name(), field.value());
+            return true;
+        } catch (CommandException undecodable) {
+            return false;
+        }
+    }
+
+    /** Records an Unauthorized error, whose message names the missing privilege. */
+    public void denial(Command<?> command, Fields fields, Client client, CommandException error) {
+        BsonDocument details =
+                describe(command, fields).append("reason", new BsonString(String.valueOf(error.getMessage())));
         // A denial has no arguments, so it names a target that is not part of the namespace, such as a shard.
-        if (fields.own() instanceof BsonString own
-                && own.getValue().length() <= MAX_TARGET_LENGTH
-                && namespace(command, fields).equals(fields.database())) {
-            details.put("subject", own);
+        if (namespace(command, fields).equals(fields.database())) {
+            target(fields).ifPresent(target -> details.put("subject", new BsonString(target)));
         }
         record("authCheck", client, details, ErrorCode.UNAUTHORIZED.number());
     }
@@ -181,21 +192,30 @@ public final class AuditLog {
                 .append("ns", new BsonString(namespace(command, fields)));
     }
 
+    /** Returns the value of the command's first field if it can be a name. Other types are not decoded. */
+    private static Optional<String> target(Fields fields) {
+        RawCursor own = fields.body().cursor();
+        return own.next() && own.type() == BsonType.STRING
+                ? Optional.of(own.string()).filter(name -> name.length() <= MAX_TARGET_LENGTH)
+                : Optional.empty();
+    }
+
     private static String namespace(Command<?> command, Fields fields) {
-        if (!(fields.own() instanceof BsonString own) || own.getValue().length() > MAX_TARGET_LENGTH) {
+        Optional<String> target = target(fields);
+        if (target.isEmpty()) {
             return fields.database();
         }
         boolean qualified = command.needs().scope() == CommandRequirements.Scope.NAMED_COLLECTION
                 || command.needs().scope() == CommandRequirements.Scope.NAMED_DATABASE
                 || NAMESPACE_COMMANDS.contains(command.name());
         if (qualified) {
-            return own.getValue();
+            return target.get();
         }
         // The value of a cluster command such as addShard is not a collection name.
         return command.needs().scope() == CommandRequirements.Scope.CLUSTER
                         && fields.database().equals("admin")
                 ? fields.database()
-                : fields.database() + "." + own.getValue();
+                : fields.database() + "." + target.get();
     }
 
     public void record(String type, Client client, BsonDocument details, int result) {

@@ -8,12 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.changestream.FullDocument;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.wire.message.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
@@ -329,11 +335,60 @@ class VisibilityTest {
         MongoClient tenant = SERVERS.getLast().tenant;
         assertThat(code(tenant, "{keyHeatMap: 'd.rows', $db: 'admin'}")).isEqualTo(13);
         assertThat(code(tenant, "{removeShard: 'east', $db: 'admin'}")).isEqualTo(13);
+        assertThat(code(tenant, aggregate("open", "{$unionWith: 'rows'}", ""))).isEqualTo(13);
         assertThat(Files.readAllLines(cluster.auditLog))
                 .map(line -> Document.parse(line).get("param", Document.class))
-                .contains(
-                        Document.parse("{command: 'keyHeatMap', ns: 'd.rows'}"),
-                        Document.parse("{command: 'removeShard', ns: 'admin', subject: 'east'}"));
+                .filteredOn(details -> details.containsKey("reason"))
+                .anySatisfy(details -> assertThat(details.getString("reason")).contains("aggregate", "'find'", "rows"))
+                .map(details -> details.get("command") + " " + details.get("ns") + " " + details.get("subject", ""))
+                .contains("keyHeatMap d.rows ", "removeShard admin east");
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void anUndecodableArgumentDoesNotHideACommandFromTheAuditLog(Server server) throws IOException {
+        byte[] request = RawDocument.of(new BsonDocument("dropDatabase", new BsonBinary(new byte[] {9, 9, 9, 9}))
+                        .append("$db", new BsonString("undecodable")))
+                .toByteArray();
+        // The old binary subtype must repeat its length.
+        request[RawDocument.of(request).find("dropDatabase").valueOffset() + 4] = 2;
+        int before = Files.readAllLines(cluster.auditLog).size();
+        try (WireClient root = new WireClient(server.host, "root")) {
+            assertThat(WireClient.code(root.send(RawDocument.of(request)))).isZero();
+        }
+        assertThat(Files.readAllLines(cluster.auditLog).stream().skip(before))
+                .anySatisfy(line -> assertThat(line).contains("dropDatabase", "undecodable", "truncated"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aPipelineSentAsADocumentSequenceIsApplied(Server server) throws IOException {
+        run(server.root, "{create: 'sequenced', viewOn: 'rows', pipeline: []}");
+        RawDocument body = RawDocument.of(WireClient.command("{collMod: 'sequenced', viewOn: 'rows'}"));
+        RawDocument stage = RawDocument.of(BsonDocument.parse("{$match: {_id: 1}}"));
+        try (WireClient root = new WireClient(server.host, "root")) {
+            assertThat(WireClient.code(root.send(new Message(1, 0, 0, body, Map.of("pipeline", List.of(stage))))))
+                    .isZero();
+        }
+        assertThat(rows(server.root, "{find: 'sequenced'}")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aJoinAtAnEarlierTimeUsesTheCurrentDefinitionOfAView(Server server) {
+        run(server.root, "{create: 'narrowed', viewOn: 'rows', pipeline: []}");
+        BsonTimestamp time = run(server.root, "{insert: 'replaced', documents: [{pin: 'secret'}]}")
+                .get("operationTime", BsonTimestamp.class);
+        run(server.root, "{collMod: 'narrowed', viewOn: 'rows', pipeline: [{$match: {_id: 1}}]}");
+        run(server.root, "{drop: 'replaced'}");
+        run(server.root, "{create: 'replaced', viewOn: 'open', pipeline: []}");
+        String past = "readConcern: {level: 'snapshot', atClusterTime: {$timestamp: {t: " + time.getTime() + ", i: "
+                + Integer.toUnsignedString(time.getInc()) + "}}}";
+        for (String view : List.of("narrowed", "replaced")) {
+            assertThat(rows(server.root, aggregate("open", "{$unionWith: '" + view + "'}", past)))
+                    .map(row -> row.get("_id"))
+                    .containsExactly(1, 1);
+        }
     }
 
     @Test
