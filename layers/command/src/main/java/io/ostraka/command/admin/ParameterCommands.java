@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
@@ -66,15 +67,19 @@ final class ParameterCommands {
     }
 
     private BsonDocument set(Fields fields) {
-        BsonDocument reply = new BsonDocument();
-        for (String name : named(fields)) {
-            BsonValue value = fields.body().get(name);
-            reply.putIfAbsent("was", parameters.set(name, value));
+        BsonDocument previous = new BsonDocument();
+        try {
+            for (String name : named(fields)) {
+                previous.putIfAbsent(name, parameters.set(name, fields.body().get(name)));
+            }
+        } catch (CommandException rejected) {
+            previous.forEach((name, value) -> parameters.set(name, value));
+            throw rejected;
         }
-        if (reply.isEmpty()) {
+        if (previous.isEmpty()) {
             throw INVALID_OPTIONS.because("no option found to set, use help:true to see options ");
         }
-        return reply;
+        return new BsonDocument("was", previous.get(previous.getFirstKey()));
     }
 
     /** Returns the parameter fields: all but the command name and generic arguments. */

@@ -227,4 +227,12 @@ class ParametersTest {
         assertThat(range).containsEntry("count", 1L);
         assertThat(range.getLong("micros")).isLessThanOrEqualTo(writes.getLong("latency"));
     }
+
+    @Test
+    void aRejectedParameterLeavesTheOthersUnchanged() {
+        String get = "{getParameter: 1, transactionLifetimeLimitSeconds: 1}";
+        Object before = admin(get).get("transactionLifetimeLimitSeconds");
+        fails(() -> admin("{setParameter: 1, transactionLifetimeLimitSeconds: 77, unknown: 1}"), 72);
+        assertThat(admin(get)).containsEntry("transactionLifetimeLimitSeconds", before);
+    }
 }
