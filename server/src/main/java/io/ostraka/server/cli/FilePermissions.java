@@ -13,7 +13,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,11 +52,7 @@ final class FilePermissions {
         try {
             for (Path entry : Directories.list(dbpath, "db|raft|local|ostraka\\.(stamp|lock|created|pid)")) {
                 if (!PrivateFiles.isPrivate(entry)) {
-                    try (Stream<Path> files = Files.walk(entry)) {
-                        for (Path file : files.toList().reversed()) {
-                            PrivateFiles.restrict(file);
-                        }
-                    }
+                    PrivateFiles.restrictTree(entry);
                 }
             }
         } catch (IOException | UncheckedIOException e) {

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Files that only their owner may access. File systems without POSIX permissions are not checked. */
@@ -44,6 +45,15 @@ public final class PrivateFiles {
             var permissions = new HashSet<>(Files.getPosixFilePermissions(file));
             permissions.retainAll(PosixFilePermissions.fromString("rwx------"));
             Files.setPosixFilePermissions(file, permissions);
+        }
+    }
+
+    /** Restricts a directory after everything in it, so that a private directory shows that the work is complete. */
+    public static void restrictTree(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.toList().reversed()) {
+                restrict(file);
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ import io.ostraka.backup.ddl.CatalogRequests;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.file.PrivateFiles;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.PreparedTransaction;
@@ -114,6 +115,7 @@ public final class RestoreJob {
             }
             Durable.sync(target);
             build(staging);
+            PrivateFiles.restrictTree(staging);
             if (addresses.isEmbedded()) {
                 RestoredCluster.describe(target, parts.size() - 1, secured);
             }
