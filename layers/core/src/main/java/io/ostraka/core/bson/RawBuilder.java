@@ -1,18 +1,28 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.error.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import org.bson.BsonBinary;
+import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
+import org.bson.BsonSerializationException;
 import org.bson.BsonValue;
+import org.bson.codecs.BsonValueCodec;
+import org.bson.codecs.EncoderContext;
+import org.bson.io.BasicOutputBuffer;
 
 /**
  * Builds a {@link RawDocument} field by field, copying raw elements where there are any. One thread; {@link #build}
  * ends its use.
  */
 public final class RawBuilder {
-    static final byte OLD_BINARY = 2;
+    private static final BsonValueCodec LIBRARY = new BsonValueCodec();
+
+    /** Stages can nest a document further each time. */
+    private static final int MAX_DEPTH = 1024;
 
     private byte[] bytes;
     private int length;
@@ -126,8 +136,11 @@ public final class RawBuilder {
     }
 
     public RawBuilder put(String name, String value) {
+        return string(name, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private RawBuilder string(String name, byte[] utf8) {
         header((byte) 0x02, name);
-        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         reserve(utf8.length + 5);
         Bytes.putInt(bytes, length, utf8.length + 1);
         System.arraycopy(utf8, 0, bytes, length + 4, utf8.length);
@@ -170,7 +183,7 @@ public final class RawBuilder {
     /** Puts any decoded value. */
     public RawBuilder put(String name, BsonValue value) {
         switch (value.getBsonType()) {
-            case STRING -> put(name, value.asString().getValue());
+            case STRING -> string(name, MalformedString.bytesOf(value));
             case INT32 -> put(name, value.asInt32().getValue());
             case INT64 -> put(name, value.asInt64().getValue());
             case DOUBLE -> put(name, value.asDouble().getValue());
@@ -180,9 +193,48 @@ public final class RawBuilder {
             case OBJECT_ID ->
                 bytes((byte) 0x07, name, value.asObjectId().getValue().toByteArray());
             case BINARY -> binary(name, value.asBinary());
-            default -> elements(RawDocument.of(new BsonDocument(name, value)));
+            case NULL -> header((byte) 0x0A, name);
+            case DOCUMENT -> openDocument(name).fields(value.asDocument()).close();
+            case ARRAY -> {
+                openArray(name).checkDepth();
+                int position = 0;
+                for (BsonValue element : value.asArray()) {
+                    put(Integer.toString(position++), element);
+                }
+                close();
+            }
+            default -> byLibrary(name, value);
         }
         return this;
+    }
+
+    /** Appends all fields of a decoded document. */
+    RawBuilder fields(BsonDocument document) {
+        checkDepth();
+        for (Map.Entry<String, BsonValue> field : document.entrySet()) {
+            if (field.getKey().indexOf('\0') >= 0) {
+                throw new BsonSerializationException("A field name cannot contain a null character");
+            }
+            put(field.getKey(), field.getValue());
+        }
+        return this;
+    }
+
+    private void checkDepth() {
+        if (depth > MAX_DEPTH) {
+            throw ErrorCode.OVERFLOW.because("A computed document exceeds the maximum nesting depth");
+        }
+    }
+
+    private void byLibrary(String name, BsonValue value) {
+        BasicOutputBuffer buffer = new BasicOutputBuffer(64);
+        try (BsonBinaryWriter writer = new BsonBinaryWriter(buffer)) {
+            writer.writeStartDocument();
+            writer.writeName(name);
+            LIBRARY.encode(writer, value, EncoderContext.builder().build());
+            writer.writeEndDocument();
+        }
+        elements(RawDocument.at(buffer.getInternalBuffer(), 0));
     }
 
     private void bytes(byte type, String name, byte[] value) {
@@ -193,12 +245,7 @@ public final class RawBuilder {
     }
 
     private void binary(String name, BsonBinary value) {
-        if (value.getType() == OLD_BINARY) {
-            // Its length stands there twice; the library knows.
-            elements(RawDocument.of(new BsonDocument(name, value)));
-            return;
-        }
-        byte[] data = value.getData();
+        byte[] data = OldBinary.contentOf(value);
         header((byte) 0x05, name);
         reserve(data.length + 5);
         Bytes.putInt(bytes, length, data.length);

@@ -1,14 +1,9 @@
 package io.ostraka.core.bson;
 
-import io.ostraka.core.error.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
-import org.bson.codecs.BsonDocumentCodec;
-import org.bson.codecs.EncoderContext;
-import org.bson.io.BasicOutputBuffer;
 
 /**
  * A BSON document (or array) as a view over bytes. Immutable by agreement: nobody writes to an array that a
@@ -20,8 +15,6 @@ import org.bson.io.BasicOutputBuffer;
 public final class RawDocument {
     /** The document without fields. */
     public static final RawDocument EMPTY = new RawDocument(new byte[] {5, 0, 0, 0, 0}, 0);
-
-    private static final BsonDocumentCodec CODEC = new BsonDocumentCodec();
 
     private final byte[] bytes;
     private final int offset;
@@ -51,16 +44,7 @@ public final class RawDocument {
 
     /** Encodes a decoded document. */
     public static RawDocument of(BsonDocument document) {
-        BasicOutputBuffer buffer = new BasicOutputBuffer(256);
-        try (BsonBinaryWriter writer = new BsonBinaryWriter(buffer)) {
-            CODEC.encode(writer, document, EncoderContext.builder().build());
-        } catch (org.bson.BsonSerializationException e) {
-            // Stages can nest a document further each time. The library has no exception type for its depth limit.
-            throw String.valueOf(e.getMessage()).startsWith("Maximum serialization depth")
-                    ? ErrorCode.OVERFLOW.because("A computed document exceeds the maximum nesting depth")
-                    : e;
-        }
-        return new RawDocument(buffer.toByteArray(), 0);
+        return new RawBuilder().fields(document).build();
     }
 
     /** Bytes of the whole document, with its length and its closing zero. */

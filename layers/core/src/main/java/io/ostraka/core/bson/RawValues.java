@@ -1,13 +1,11 @@
 package io.ostraka.core.bson;
 
-import io.ostraka.core.error.ErrorCode;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.bson.BSONException;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -19,20 +17,42 @@ import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.bson.types.ObjectId;
 
-/** Decodes single values: the common types by hand, the rest by the library. */
-final class RawValues {
+/** Decodes single values: the common types by hand, the rest by the library. Every value that passes {@link BsonCheck} can be decoded. */
+public final class RawValues {
     private RawValues() {}
+
+    /** Decodes a string so that encoding it gives the same bytes, even if they are not valid UTF-8. */
+    public static BsonString string(byte[] utf8) {
+        return MalformedString.decode(utf8, 0, utf8.length);
+    }
+
+    /** Decodes a binary value from its stored content, which it takes over. */
+    public static BsonBinary binary(byte subtype, byte[] content) {
+        return subtype == OldBinary.SUBTYPE ? OldBinary.decode(content) : new BsonBinary(subtype, content);
+    }
+
+    /** Returns a copy in which strings have U+FFFD for invalid UTF-8. */
+    public static BsonValue withValidText(BsonValue value) {
+        return switch (value) {
+            case MalformedString text -> new BsonString(text.getValue());
+            case BsonArray array ->
+                new BsonArray(array.stream().map(RawValues::withValidText).toList());
+            case BsonDocument document -> {
+                RawBuilder copy = new RawBuilder();
+                document.entrySet().forEach(field -> copy.put(field.getKey(), withValidText(field.getValue())));
+                yield copy.build().decode();
+            }
+            default -> value;
+        };
+    }
 
     static BsonValue decode(byte[] bytes, byte type, int at, int size) {
         return switch (type) {
             case 0x01 -> new BsonDouble(Bytes.getDouble(bytes, at));
-            case 0x02 -> new BsonString(new String(bytes, at + 4, Bytes.getInt(bytes, at) - 1, StandardCharsets.UTF_8));
+            case 0x02 -> MalformedString.decode(bytes, at + 4, Bytes.getInt(bytes, at) - 1);
             case 0x03 -> RawDocument.at(bytes, at).decode();
             case 0x04 -> array(bytes, at);
-            case 0x05 ->
-                bytes[at + 4] == RawBuilder.OLD_BINARY
-                        ? byLibrary(bytes, type, at, size)
-                        : new BsonBinary(bytes[at + 4], Arrays.copyOfRange(bytes, at + 5, at + size));
+            case 0x05 -> binary(bytes[at + 4], Arrays.copyOfRange(bytes, at + 5, at + size));
             case 0x07 -> new BsonObjectId(new ObjectId(Arrays.copyOfRange(bytes, at, at + 12)));
             case 0x08 -> BsonBoolean.valueOf(bytes[at] != 0);
             case 0x09 -> new BsonDateTime(Bytes.getLong(bytes, at));
@@ -59,11 +79,6 @@ final class RawValues {
         document[4] = type;
         document[5] = 'v';
         System.arraycopy(bytes, at, document, 7, size);
-        try {
-            return new RawBsonDocument(document).get("v");
-        } catch (BSONException e) {
-            // BsonCheck accepts any binary content, but the old binary subtype repeats its length there.
-            throw ErrorCode.INVALID_BSON.because("Cannot decode a BSON value: %s", e.getMessage());
-        }
+        return new RawBsonDocument(document).get("v");
     }
 }

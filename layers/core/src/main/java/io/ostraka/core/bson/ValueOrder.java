@@ -80,7 +80,10 @@ public final class ValueOrder implements Comparator<BsonValue> {
         return switch (one.getBsonType()) {
             case MIN_KEY, MAX_KEY, NULL, UNDEFINED, END_OF_DOCUMENT -> 0;
             case INT32, INT64, DOUBLE, DECIMAL128 -> compareNumbers(one, other);
-            case STRING, SYMBOL -> compareText(text(one), text(other));
+            case STRING, SYMBOL ->
+                one instanceof MalformedString || other instanceof MalformedString
+                        ? Arrays.compareUnsigned(MalformedString.bytesOf(one), MalformedString.bytesOf(other))
+                        : compareText(text(one), text(other));
             case DOCUMENT -> compareDocuments(one.asDocument(), other.asDocument());
             case ARRAY -> compareArrays(one, other);
             case BINARY -> compareBinary(one.asBinary(), other.asBinary());
@@ -110,12 +113,14 @@ public final class ValueOrder implements Comparator<BsonValue> {
     }
 
     private static int compareBinary(BsonBinary one, BsonBinary other) {
-        int byLength = Integer.compare(one.getData().length, other.getData().length);
+        byte[] left = OldBinary.contentOf(one);
+        byte[] right = OldBinary.contentOf(other);
+        int byLength = Integer.compare(left.length, right.length);
         if (byLength != 0) {
             return byLength;
         }
         int bySubtype = Integer.compare(one.getType() & 0xFF, other.getType() & 0xFF);
-        return bySubtype != 0 ? bySubtype : Arrays.compareUnsigned(one.getData(), other.getData());
+        return bySubtype != 0 ? bySubtype : Arrays.compareUnsigned(left, right);
     }
 
     private int compareDocuments(BsonDocument one, BsonDocument other) {

@@ -19,6 +19,7 @@ public enum DataFormat {
     GLOBAL_INDEXES(6),
     COLOCATION(6),
     UNICODE_TEXT_FOLDING(6),
+    HASH_VERSION_3(6),
     /** Shards confirm each DDL step with the config server primary. */
     FENCED_DDL(6),
     RESUMABLE_DROP_DATABASE(6),

@@ -13,7 +13,12 @@ public enum HashVersion {
     /** Data format 1. Differs from MongoDB for embedded documents and arrays, and agrees for other values. */
     V1(1),
     /** Data format 2 and later. Agrees with MongoDB. */
-    V2(2);
+    V2(2),
+    /**
+     * Data format 6, for shard keys only. It is the function of {@link #V2}, but earlier shard keys replace invalid UTF-8 before
+     * hashing, and then disagree with their index.
+     */
+    V3(3);
 
     /** The field in stored metadata. It is absent for {@link #V1}. */
     public static final String FIELD = "hashVersion";
@@ -24,9 +29,19 @@ public enum HashVersion {
         this.number = number;
     }
 
-    /** Returns the version for a collection that has no hashed keys yet. */
+    /** Returns the version for the first hashed index of a collection. */
     public static HashVersion forFormat(int dataFormat) {
         return DataFormat.HASH_VERSION_2.isAllowedIn(dataFormat) ? V2 : V1;
+    }
+
+    /** Returns the version for a new shard key over an index of this version. */
+    public HashVersion forShardKey(int dataFormat) {
+        return this == V2 && DataFormat.HASH_VERSION_3.isAllowedIn(dataFormat) ? V3 : this;
+    }
+
+    /** Returns the version of the index that supports a shard key of this version. */
+    public HashVersion forIndex() {
+        return this == V3 ? V2 : this;
     }
 
     public static HashVersion read(BsonDocument metadata) {

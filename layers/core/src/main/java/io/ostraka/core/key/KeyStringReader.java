@@ -2,6 +2,7 @@ package io.ostraka.core.key;
 
 import static io.ostraka.core.check.Check.that;
 
+import io.ostraka.core.bson.RawValues;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDbPointer;
@@ -169,15 +169,15 @@ final class KeyStringReader {
             case KeyCode.NULL -> BsonNull.VALUE;
             case KeyCode.MAX_KEY -> new BsonMaxKey();
             case KeyCode.STRING -> {
-                String text = text();
-                yield type() == KeyCode.SYMBOL ? new BsonSymbol(text) : new BsonString(text);
+                BsonString text = text();
+                yield type() == KeyCode.SYMBOL ? new BsonSymbol(text.getValue()) : text;
             }
             case KeyCode.DOCUMENT -> document();
             case KeyCode.ARRAY -> array();
             case KeyCode.BINARY -> {
                 int size = (int) bigEndian(4);
                 byte subtype = (byte) next();
-                yield new BsonBinary(subtype, take(size));
+                yield RawValues.binary(subtype, take(size));
             }
             case KeyCode.OBJECT_ID -> new BsonObjectId(new ObjectId(take(12)));
             case KeyCode.BOOLEAN -> BsonBoolean.valueOf(next() != 0);
@@ -188,9 +188,9 @@ final class KeyStringReader {
                 yield new BsonRegularExpression(pattern, name());
             }
             case KeyCode.DB_POINTER -> dbPointer();
-            case KeyCode.CODE -> new BsonJavaScript(text());
+            case KeyCode.CODE -> new BsonJavaScript(text().getValue());
             case KeyCode.CODE_WITH_SCOPE -> {
-                String text = text();
+                String text = text().getValue();
                 that(next() == KeyCode.DOCUMENT, "a scope follows its code");
                 yield new BsonJavaScriptWithScope(text, document());
             }
@@ -231,13 +231,13 @@ final class KeyStringReader {
         return utf8.toString(StandardCharsets.UTF_8);
     }
 
-    private String text() {
+    private BsonString text() {
         ByteArrayOutputStream utf8 = new ByteArrayOutputStream();
         while (true) {
             int b = next();
             if (b == 0) {
                 if (at >= bytes.length || (bytes[at] ^ invert) != (byte) 0xFF) {
-                    return utf8.toString(StandardCharsets.UTF_8);
+                    return RawValues.string(utf8.toByteArray());
                 }
                 at++;
             }

@@ -6,6 +6,8 @@ import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
@@ -274,6 +276,34 @@ public final class ShardKey {
         return encode(valuesIn(document, /* stored= */ false)).build().bytes();
     }
 
+    /**
+     * Rejects a new key that a migration could not find in the shard key index: one with invalid UTF-8 in a field name or a rare
+     * type, or before {@link HashVersion#V3} in any hashed string.
+     */
+    public void checkIndexable(RawDocument document) {
+        for (Field field : fields) {
+            RawCursor value = cursorAt(document, field, /* stored= */ true);
+            boolean replaces = field.hashed && hashVersion != HashVersion.V3;
+            if (value == null
+                    || !(mayChangeWhenDecoded(value.type()) || (replaces && value.type() == BsonType.STRING))) {
+                continue;
+            }
+            BsonValue decoded = replaces ? RawValues.withValidText(value.value()) : value.value();
+            if (ValueOrder.compare(value, RawCursor.of(decoded)) != 0) {
+                throw BAD_VALUE.because(
+                        "Shard key field '%s' contains invalid UTF-8 or unsorted regular expression options. Correct the value%s.",
+                        field.name, replaces ? ", or reshard the collection to another key in data format 6" : "");
+            }
+        }
+    }
+
+    private static boolean mayChangeWhenDecoded(BsonType type) {
+        return switch (type) {
+            case DOCUMENT, REGULAR_EXPRESSION, SYMBOL, JAVASCRIPT, JAVASCRIPT_WITH_SCOPE, DB_POINTER -> true;
+            default -> false;
+        };
+    }
+
     /** The key's values in a document, hashed where the field is: what a chunk's bounds are made of. */
     public BsonDocument boundOf(RawDocument document) {
         return bound(valuesIn(document, /* stored= */ false));
@@ -302,15 +332,24 @@ public final class ShardKey {
     }
 
     private BsonValue hash(Field field, BsonValue value) {
-        return field.hashed ? new BsonInt64(HashedValue.of(value, hashVersion)) : value;
+        if (!field.hashed) {
+            return value;
+        }
+        BsonValue hashed = hashVersion == HashVersion.V3 ? value : RawValues.withValidText(value);
+        return new BsonInt64(HashedValue.of(hashed, hashVersion));
     }
 
     private BsonValue at(RawDocument document, Field field, boolean stored) {
+        RawCursor value = cursorAt(document, field, stored);
+        return value == null ? field.absent : value.value();
+    }
+
+    private @Nullable RawCursor cursorAt(RawDocument document, Field field, boolean stored) {
         RawDocument in = document;
         for (int i = 0; ; i++) {
             RawCursor cursor = in.find(field.path[i]);
             if (cursor == null) {
-                return field.absent;
+                return null;
             }
             if (cursor.isArray() && !stored) {
                 throw SHARD_KEY_NOT_FOUND.because(
@@ -318,10 +357,10 @@ public final class ShardKey {
                         field.name, pattern.toJson());
             }
             if (i == field.path.length - 1) {
-                return cursor.isArray() ? field.absent : cursor.value();
+                return cursor.isArray() ? null : cursor;
             }
             if (!cursor.isDocument() && !cursor.isArray()) {
-                return field.absent;
+                return null;
             }
             in = cursor.document();
         }
@@ -538,8 +577,8 @@ public final class ShardKey {
                 && defaults().isEmpty()
                 && other.defaults().isEmpty()
                 && IntStream.range(0, count)
-                        .allMatch(i ->
-                                isHashed(i) == other.isHashed(i) && (!isHashed(i) || hashVersion == other.hashVersion));
+                        .allMatch(i -> isHashed(i) == other.isHashed(i)
+                                && (!isHashed(i) || hashVersion.forIndex() == other.hashVersion.forIndex()));
     }
 
     private static byte[] afterFirstValue(byte[] key) {

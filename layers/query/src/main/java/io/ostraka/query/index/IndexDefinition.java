@@ -74,7 +74,7 @@ public record IndexDefinition(
                 ? defaults.toBson().equals(key.defaults())
                 : isComplete() && !hidden && key.defaults().isEmpty();
         return placed
-                && (!key.hasHashed() || hashVersion().orElse(key.hashVersion()) == key.hashVersion())
+                && (!key.hasHashed() || hashesLike(key))
                 && (collation.isSimple() || isId())
                 && key.isSupportedBy(keyPattern.toBson());
     }
@@ -290,5 +290,10 @@ public record IndexDefinition(
                 collation,
                 method,
                 listedOptions);
+    }
+
+    /** Whether this index has the hash function of a shard key, or none yet. */
+    public boolean hashesLike(ShardKey key) {
+        return hashVersion().map(key.hashVersion().forIndex()::equals).orElse(true);
     }
 }

@@ -63,7 +63,9 @@ public record IndexField(FieldPath path, Kind kind, Optional<HashVersion> assign
 
     /** Assigns the hash function, unless this field is not hashed or already has one. */
     public IndexField assignHash(HashVersion version) {
-        return isHashed() && assignedHash.isEmpty() ? new IndexField(path, kind, Optional.of(version)) : this;
+        return isHashed() && assignedHash.isEmpty()
+                ? new IndexField(path, kind, Optional.of(version.forIndex()))
+                : this;
     }
 
     @Override

@@ -158,22 +158,13 @@ public final class AuditLog {
             }
             boolean fits =
                     arguments.size() < MAX_ARGUMENTS && field.nameLength() + field.valueSize() <= MAX_ARGUMENT_BYTES;
-            boolean kept = fits || (succeeded && (field.nameEquals("roles") || field.nameEquals("privileges")));
-            if (!kept || !tryAdd(arguments, field)) {
+            if (fits || (succeeded && (field.nameEquals("roles") || field.nameEquals("privileges")))) {
+                arguments.putIfAbsent(field.name(), field.value());
+            } else {
                 details.put("truncated", BsonBoolean.TRUE);
             }
         }
         details.put("args", arguments);
-    }
-
-    /** A command need not decode every argument, so a malformed one must not prevent its event. */
-    private static boolean tryAdd(BsonDocument arguments, RawCursor field) {
-        try {
-            arguments.putIfAbsent(field.name(), field.value());
-            return true;
-        } catch (CommandException undecodable) {
-            return false;
-        }
     }
 
     /** Records an Unauthorized error, whose message names the missing privilege. */

@@ -209,7 +209,7 @@ public record SupportingIndex(
         if (!index.definition().collation().isSimple()) {
             return "has a collation. Create another with collation {locale: 'simple'}";
         }
-        if (key.hasHashed() && index.definition().hashVersion().orElse(key.hashVersion()) != key.hashVersion()) {
+        if (key.hasHashed() && !index.definition().hashesLike(key)) {
             return "has the hash function of another data format on some shards. Drop all hashed indexes of the collection, then recreate them";
         }
         return "is sparse, partial or of a special type. Create an ordinary index on the shard key under another name";

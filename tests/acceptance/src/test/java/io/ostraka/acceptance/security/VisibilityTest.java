@@ -357,7 +357,7 @@ class VisibilityTest {
             assertThat(WireClient.code(root.send(RawDocument.of(request)))).isZero();
         }
         assertThat(Files.readAllLines(cluster.auditLog).stream().skip(before))
-                .anySatisfy(line -> assertThat(line).contains("dropDatabase", "undecodable", "truncated"));
+                .anySatisfy(line -> assertThat(line).contains("dropDatabase", "undecodable"));
     }
 
     @ParameterizedTest

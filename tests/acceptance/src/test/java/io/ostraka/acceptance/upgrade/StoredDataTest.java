@@ -76,7 +76,7 @@ class StoredDataTest {
             Format1Data.assertDocumentKeys(client.getDatabase("old").getCollection("after"));
             new Admin(client).run("{reshardCollection: 'old.sharded', key: {k: 'hashed', _id: 1}}");
             Format1Data.assertDocumentKeys(client.getDatabase("old").getCollection("sharded"));
-            assertThat(new Admin(client).row("old.sharded")).containsEntry("hashVersion", 2);
+            assertThat(new Admin(client).row("old.sharded")).containsEntry("hashVersion", 3);
         }
     }
 

@@ -18,7 +18,8 @@ public final class HashSelection {
 
     /** For a collection that will be copied, whose indexes are therefore built again. */
     public static ShardKey forCopy(ConfigServices services, ShardKey key) {
-        return key.withHashVersion(HashVersion.forFormat(services.store().formatVersion()));
+        int format = services.store().formatVersion();
+        return key.withHashVersion(HashVersion.forFormat(format).forShardKey(format));
     }
 
     /** For a collection that stays on its shard: the key must agree with the hashed indexes there. */
@@ -30,12 +31,19 @@ public final class HashSelection {
         try {
             BsonDocument reply =
                     services.shards().call(owner, new HashVersionRequest(namespace).toBson(), operation.deadline());
-            if (HashVersion.read(reply).compareTo(forCopy(services, key).hashVersion()) > 0) {
+            if (HashVersion.read(reply)
+                            .forIndex()
+                            .compareTo(forCopy(services, key).hashVersion())
+                    > 0) {
                 throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                         "Cannot shard '%s' by %s: its hashed index uses a newer data format than the cluster. Finish the upgrade with setFeatureCompatibilityVersion.",
                         namespace, key);
             }
-            return reply.containsKey("inUse") ? key.withHashVersion(HashVersion.read(reply)) : forCopy(services, key);
+            return reply.containsKey("inUse")
+                    ? key.withHashVersion(HashVersion.read(reply)
+                            .forIndex()
+                            .forShardKey(services.store().formatVersion()))
+                    : forCopy(services, key);
         } catch (CommandException e) {
             if (e.code() != ErrorCode.COMMAND_NOT_FOUND) {
                 throw e;
