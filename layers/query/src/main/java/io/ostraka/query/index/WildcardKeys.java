@@ -82,7 +82,11 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
                         MAX_PATH_BYTES);
             }
             if (value.isDocument() && !value.document().isEmpty()) {
+                // Each level keeps its path and the prefix of the next, at up to two bytes per character.
+                long held = 4L * Math.max(0, path.length() - ORDINARY_PATH_LENGTH);
+                memory.add(held);
                 document(value.document(), path + ".");
+                memory.add(-held);
             } else if (value.isArray() && !element) {
                 array(value, path);
             } else if (fields.has(FieldPath.of(path))) {

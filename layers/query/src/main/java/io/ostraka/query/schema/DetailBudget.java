@@ -2,6 +2,8 @@ package io.ostraka.query.schema;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -11,12 +13,15 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Limits the decoded size of one validation error's details, which repeat a value for each rule that it breaks and a rule for each
- * value. Not thread-safe.
+ * value. They also end when memory is short. Not thread-safe.
  */
 @NullMarked
 public final class DetailBudget {
     private static final long MAX_BYTES = 12 << 20;
     private static final long OBJECT_BYTES = 64;
+
+    /** The details are also encoded, or printed for the log. */
+    private static final long COPIES = 2;
 
     private long bytes;
     private boolean truncated;
@@ -28,12 +33,17 @@ public final class DetailBudget {
 
     /** Counts a value of this decoded size. Returns false if it must be omitted. */
     public boolean tryReserve(long heapBytes) {
-        if (bytes + heapBytes > MAX_BYTES) {
+        if (bytes + heapBytes > MAX_BYTES || !tryCharge(bytes + heapBytes)) {
             truncated = true;
             return false;
         }
         bytes += heapBytes;
         return true;
+    }
+
+    /** The request holds the room until its reply is sent. */
+    private static boolean tryCharge(long total) {
+        return total <= RequestMemory.EXEMPT_BYTES || QueryMemory.current().tryHoldExpansion(COPIES * total);
     }
 
     /** Builds and adds an entry, unless the limit has been reached. */

@@ -74,6 +74,19 @@ class AmplifiedWriteTest extends SmallServersFixture {
     }
 
     @Test
+    void concurrentValidationErrorsShareTheMemoryBudget() throws Exception {
+        run("{create: 'detailed', validator: {$jsonSchema: {patternProperties: {'': {anyOf: ["
+                + "{type: 'string'},".repeat(100) + "]}}}}}");
+        String insert = "{insert: 'detailed', documents: [{" + join(1_500, i -> "f" + i + ": 1") + "}]}";
+        Callable<List<Integer>> write = () -> errors(send(insert));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<List<Integer>> codes : threads.invokeAll(Collections.nCopies(100, write))) {
+                assertThat(codes.get()).containsExactly(121);
+            }
+        }
+    }
+
+    @Test
     void aLongNameIsNotCopiedForEachLevelBelowIt() throws IOException {
         String name = "x".repeat(4_000_000);
         String path = name + ".a".repeat(150);
