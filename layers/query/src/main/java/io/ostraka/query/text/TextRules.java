@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * @param weights of each path, from 1; {@code $**} is all strings
  * @param language of documents that name none
  * @param override the field in which a document, or one within it, names its language
- * @param unicodeFolding whether case and diacritics are folded in every script, not only in Latin
+ * @param unicodeFolding whether case and diacritics are folded in every script, not only in Latin. Such an index
+ *     is of data format 6, in which {@code $**} also covers arrays within arrays.
  */
 public record TextRules(Map<String, Integer> weights, String language, String override, boolean unicodeFolding) {
     /** The weight of all strings, where there is one. */
@@ -57,7 +58,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
 
         private void document(RawDocument document, CharSequence prefix, String outer) {
             RawCursor named = document.find(override);
-            String language = named != null && named.value().isString() ? named.string() : outer;
+            String language = named != null && named.type() == org.bson.BsonType.STRING ? named.string() : outer;
             RawCursor field = document.cursor();
             while (field.next()) {
                 QueryMemory.checkInterruptedBefore(prefix.length() + weights.size());
@@ -103,7 +104,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
                 RawCursor element = value.document().cursor();
                 while (element.next()) {
                     QueryMemory.checkInterruptedBefore(path.length());
-                    if (!element.isArray()) {
+                    if (!element.isArray() || (all.isPresent() && unicodeFolding)) {
                         value(element, path, weight, language);
                     }
                 }

@@ -58,6 +58,13 @@ class LongParentNameTest {
         assertThat(Projection.parseFind(children(LONG, 1_000)).keptPaths()).isEmpty();
     }
 
+    @Test
+    void onlyAWildcardReadsArraysWithinArrays() {
+        RawDocument document = doc("{a: [['x', {b: 'y'}], 'z']}");
+        assertThat(weighted(Map.of("$**", 1), document)).containsExactly("x 1 en", "y 1 en", "z 1 en");
+        assertThat(weighted(Map.of("a", 1), document)).containsExactly("z 1 en");
+    }
+
     private static List<String> weighted(Map<String, Integer> weights, RawDocument document) {
         List<String> found = new ArrayList<>();
         new TextRules(weights, "en", "language", true)
