@@ -1,5 +1,6 @@
 package io.ostraka.query.pipeline;
 
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.stage.Stage;
@@ -74,6 +75,9 @@ final class ConditionRenamer {
     }
 
     private static Optional<String> grouped(Expression id, String path) {
+        if (id instanceof Expression.ObjectOf(var fields)) {
+            QueryMemory.checkInterruptedBefore(fields.size());
+        }
         return id instanceof Expression.ObjectOf compound
                 ? compound.fields().stream()
                         .flatMap(field -> copied(field.value(), "_id." + field.name(), path).stream())

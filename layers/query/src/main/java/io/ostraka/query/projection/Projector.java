@@ -19,6 +19,7 @@ import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class Projector {
     private final RunContext context;
     private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
     private final Map<Branch, String[]> names = new IdentityHashMap<>();
+    private final Set<Branch> computing = Collections.newSetFromMap(new IdentityHashMap<>());
     private Positional positional;
 
     private record Positional(FieldPath path, ArrayPosition position) {}
@@ -108,6 +110,9 @@ public final class Projector {
                     positional = new Positional(array, ArrayPosition.of(filter, array, context));
                 }
                 case Projection.Keep _, Projection.Drop _, Projection.Computed _, Projection.Slice _ -> {}
+            }
+            if (node instanceof Projection.Computed || (node instanceof Branch below && computes(below))) {
+                computing.add(branch);
             }
             path.setLength(outer);
         });
@@ -302,7 +307,7 @@ public final class Projector {
                 out.element(element);
                 return;
             }
-            int count = count(element.document());
+            int count = element.document().count();
             int from = slice.skip() < 0 ? Math.max(0, count + slice.skip()) : Math.min(slice.skip(), count);
             long to = Math.min(count, (long) from + slice.limit());
             out.openArray(name);
@@ -335,18 +340,7 @@ public final class Projector {
         }
     }
 
-    private static int count(RawDocument array) {
-        RawCursor element = array.cursor();
-        int count = 0;
-        while (element.next()) {
-            count++;
-        }
-        return count;
-    }
-
-    private static boolean computes(Branch branch) {
-        return branch.fields().values().stream()
-                .anyMatch(
-                        node -> node instanceof Projection.Computed || node instanceof Branch below && computes(below));
+    private boolean computes(Branch branch) {
+        return computing.contains(branch);
     }
 }

@@ -22,7 +22,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
-/** Whether values meet schemas, on raw bytes. Keeps no state. */
+/** Whether values meet schemas, on raw bytes. */
 public final class SchemaTest {
     private static final byte DOCUMENT = 0x03;
     private static final byte ARRAY = 0x04;
@@ -35,7 +35,12 @@ public final class SchemaTest {
     /** Doubles are rounded to the digits they reliably hold, so that 19.99 is a multiple of 0.01. */
     private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
 
+    private static final int STEPS_BETWEEN_CHECKS = 4_096;
+
     private final Runnable checkpoint;
+
+    /** Threads may share an instance. A lost increment only delays a check. */
+    private int steps;
 
     /** @param checkpoint is called regularly during long matches */
     public SchemaTest(Runnable checkpoint) {
@@ -117,6 +122,7 @@ public final class SchemaTest {
         if (subject.bytes() > LARGE_VALUE_BYTES) {
             checkpoint.run();
         }
+        step();
         for (Schema.Rule rule : schema.rules()) {
             if (!meets(rule, subject)) {
                 return false;
@@ -125,7 +131,14 @@ public final class SchemaTest {
         return true;
     }
 
+    private void step() {
+        if (++steps % STEPS_BETWEEN_CHECKS == 0) {
+            checkpoint.run();
+        }
+    }
+
     boolean meets(Schema.Rule rule, Subject subject) {
+        step();
         return switch (rule) {
             case Schema.TypeIs(var unused, var types, var source) -> types.contains((int) subject.type());
             case Schema.Among(var values) -> {
@@ -302,6 +315,7 @@ public final class SchemaTest {
 
     /** Whether a field's name is what a pattern asks for. */
     boolean isNamed(Pattern pattern, RawCursor field) {
+        step();
         return pattern.find(field.name().getBytes(StandardCharsets.UTF_8), 0, checkpoint)
                 .isPresent();
     }
