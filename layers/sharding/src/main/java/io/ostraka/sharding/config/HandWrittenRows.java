@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.CatalogRequests.CheckRowsRequest;
 import io.ostraka.command.request.cluster.CatalogRequests.SwitchCollectionRequest;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -68,6 +69,7 @@ final class HandWrittenRows {
         Set<BsonDocument> written = new HashSet<>(request.rows());
         others.removeIf(row -> replaced.contains(row.get("_id")) || written.contains(row));
         for (BsonDocument row : request.rows()) {
+            QueryMemory.current().checkInterrupted();
             boolean shaped = row.isString("ns")
                     && row.isDocument("min")
                     && row.isDocument("max")

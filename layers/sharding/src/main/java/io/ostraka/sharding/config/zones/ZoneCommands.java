@@ -186,12 +186,12 @@ public final class ZoneCommands {
      */
     public void check(BsonDocument row, List<BsonDocument> others) {
         String zone = row.getString("tag").getValue();
-        Bounds bounds = bounds(new RangeRequest(
-                Namespace.parse(row.getString("ns").getValue()),
-                row.getDocument("min"),
-                row.getDocument("max"),
-                Optional.of(zone)));
+        Namespace namespace = Namespace.parse(row.getString("ns").getValue());
+        Bounds bounds =
+                bounds(new RangeRequest(namespace, row.getDocument("min"), row.getDocument("max"), Optional.of(zone)));
         checkZone(zone);
+        ColocationGroup.of(services.catalog(), namespace)
+                .ifPresent(group -> group.checkZoneRange(namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);
     }
 
