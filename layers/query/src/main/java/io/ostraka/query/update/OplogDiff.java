@@ -40,7 +40,7 @@ final class OplogDiff {
             } else if (name.startsWith("s")) {
                 validateNested(part);
             } else {
-                throw ErrorCode.BAD_VALUE.because("An oplog diff has the unknown section '%s'", name);
+                throw ErrorCode.location(4770503, "An oplog diff has the unknown section '%s'", name);
             }
         }
     }
@@ -61,7 +61,7 @@ final class OplogDiff {
                 }
             } else if (!part.nameEquals("a")) {
                 if (!POSITION.matcher(part.name()).matches()) {
-                    throw ErrorCode.BAD_VALUE.because("An oplog diff has the invalid array position '%s'", part.name());
+                    throw ErrorCode.location(4770512, "An oplog diff has the invalid array position '%s'", part.name());
                 }
                 if (part.name().startsWith("s")) {
                     validateNested(part);
