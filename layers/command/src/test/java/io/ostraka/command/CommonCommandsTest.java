@@ -86,7 +86,7 @@ class CommonCommandsTest {
                 Optional::empty,
                 Map.of());
         List<io.ostraka.command.dispatch.Command<?>> all = new ArrayList<>(CommonCommands.of(parts));
-        all.addAll(CommonCommands.ofOperations(parts));
+        all.addAll(CommonCommands.ofOperations(parts, () -> false));
         self.add(new Dispatcher(
                 CommandTable.of(all),
                 AccessControl.OPEN,

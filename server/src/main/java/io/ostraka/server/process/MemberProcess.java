@@ -279,7 +279,8 @@ public final class MemberProcess implements AutoCloseable {
         sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
-        all.addAll(CommonCommands.ofOperations(common));
+        all.addAll(CommonCommands.ofOperations(
+                common, () -> member.parts().proposer().gate().locks() > 0));
         all.addAll(NodeCommands.of(new NodeCommands.Parts(
                 member,
                 foundation.cursors(),

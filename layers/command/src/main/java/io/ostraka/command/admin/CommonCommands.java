@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -97,9 +98,10 @@ public final class CommonCommands {
     }
 
     /** Returns the process-local {@code currentOp}, {@code killOp} and {@code top}, which routers do not use. */
-    public static List<Command<?>> ofOperations(Parts parts) {
+    public static List<Command<?>> ofOperations(Parts parts, BooleanSupplier fsyncLocked) {
         List<Command<?>> all = new ArrayList<>(
-                new OperationCommands(currentOperations(parts), parts.operations(), parts.filters()).all());
+                new OperationCommands(currentOperations(parts), parts.operations(), parts.filters(), fsyncLocked)
+                        .all());
         all.add(DiagnosticSpecs.TOP.handle(
                 (_, _) -> parts.counters().get().usage().toBson()));
         return List.copyOf(all);

@@ -12,9 +12,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -33,12 +35,17 @@ final class OperationCommands {
     private final CurrentOperations current;
     private final Operations operations;
     private final Function<RawDocument, Predicate<RawDocument>> filters;
+    private final BooleanSupplier fsyncLocked;
 
     OperationCommands(
-            CurrentOperations current, Operations operations, Function<RawDocument, Predicate<RawDocument>> filters) {
+            CurrentOperations current,
+            Operations operations,
+            Function<RawDocument, Predicate<RawDocument>> filters,
+            BooleanSupplier fsyncLocked) {
         this.current = current;
         this.operations = operations;
         this.filters = filters;
+        this.fsyncLocked = fsyncLocked;
     }
 
     List<Command<?>> all() {
@@ -69,7 +76,11 @@ final class OperationCommands {
         operation.client().permit().visible(current.documents(fields.bool("$all", false))).stream()
                 .filter(wanted)
                 .forEach(row -> rows.add(row.toBson()));
-        return new BsonDocument("inprog", rows);
+        BsonDocument reply = new BsonDocument("inprog", rows);
+        return fsyncLocked.getAsBoolean()
+                ? reply.append("fsyncLock", BsonBoolean.TRUE)
+                        .append("info", new BsonString("use db.fsyncUnlock() to release the lock"))
+                : reply;
     }
 
     private BsonDocument kill(Fields fields) {

@@ -39,7 +39,9 @@ class FsyncLockTest {
         // One of these flushes makes a compaction due.
         for (int round = 0; round < 5; round++) {
             data(node.client()).insertMany(documents(round * 500, round * 500 + 500, 100));
+            assertThat(node.admin().run("{currentOp: 1}")).doesNotContainKey("fsyncLock");
             node.admin().run("{fsync: 1, lock: true}");
+            assertThat(node.admin().run("{currentOp: 1}")).containsEntry("fsyncLock", true);
             Map<Path, Integer> locked = LocalMembers.hashes(node.directory());
             try (Node copy = members.start(copy(node.directory(), root.resolve("copy")))) {
                 assertThat(ReplicaSets.hash(copy.client())).isEqualTo(ReplicaSets.hash(node.client()));
