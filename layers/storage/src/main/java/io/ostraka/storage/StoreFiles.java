@@ -8,7 +8,9 @@ import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -153,6 +155,14 @@ public final class StoreFiles {
                 .filter(TableFiles::isTable)
                 .map(name -> directory().resolve(name.substring(1)))
                 .toList();
+    }
+
+    /** Returns the size that the manifest records for each of the {@link #tables}. */
+    public Map<Path, Long> tableSizes() {
+        Map<Path, Long> sizes = new LinkedHashMap<>();
+        engine.withStore("list the table files", store -> store.database().getLiveFilesMetaData())
+                .forEach(table -> sizes.put(directory().resolve(table.fileName().substring(1)), table.size()));
+        return sizes;
     }
 
     /** Lists {@code CURRENT} and the manifest, which the store reads only when it opens. */

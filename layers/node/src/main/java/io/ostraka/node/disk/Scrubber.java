@@ -105,7 +105,7 @@ public final class Scrubber {
 
     private void startPass() throws IOException {
         List<Target> targets = new ArrayList<>();
-        files.tables().forEach(table -> targets.add(new Target(table, TableFiles::verifyUnmapped)));
+        files.tableSizes().forEach((table, size) -> targets.add(new Target(table, file -> verifyTable(file, size))));
         files.metadata().forEach(file -> targets.add(new Target(file, files::verifyMetadata)));
         Optional<RaftFiles> log = raft.get().map(RaftGroup::files);
         if (log.isPresent()) {
@@ -121,6 +121,14 @@ public final class Scrubber {
         Collections.rotate(targets, (int) clock.wallMillis());
         remaining.addAll(targets);
         passBytes = 0;
+    }
+
+    /** Another table that was copied over this one has valid checksums. */
+    private static void verifyTable(Path table, long size) throws IOException {
+        TableFiles.verifyUnmapped(table);
+        if (Files.size(table) != size) {
+            throw new IOException("the manifest records a size of " + size + " bytes");
+        }
     }
 
     private List<Path> missingRaftFiles() throws IOException {

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.assertj.core.api.ThrowingConsumer;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk reserve, the release of deleted data, and the scrub. */
 class DiskSpaceTest {
+    private static final Comparator<Path> BY_SIZE =
+            Comparator.comparingLong(file -> file.toFile().length());
+
     private static final String FULL = "{setParameter: 1, diskReserveMegabytes: 1000000000}";
     private static final String OUT_OF_SPACE = "available disk space";
 
@@ -282,17 +287,35 @@ class DiskSpaceTest {
         assertScrubFindsDamage(database, directory, ".*sst");
     }
 
+    @Test
+    @Tag("long")
+    void theScrubNamesATableThatWasReplacedByAnother() throws IOException {
+        assertScrubFindsDamage(
+                "d",
+                "db",
+                ".*sst",
+                table -> Files.copy(
+                        Collections.min(Directories.list(table.getParent(), ".*sst"), BY_SIZE),
+                        table,
+                        StandardCopyOption.REPLACE_EXISTING));
+    }
+
     private void assertScrubFindsDamage(String database, String directory, String name) throws IOException {
+        assertScrubFindsDamage(database, directory, name, path -> {
+            try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.allocate(64), file.size() / 2);
+            }
+        });
+    }
+
+    private void assertScrubFindsDamage(String database, String directory, String name, ThrowingConsumer<Path> damage)
+            throws IOException {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         node.client().getDatabase(database).getCollection("c").insertMany(documents(0, 100, 5_000));
         node.admin().run("{fsync: 1, lock: true}"); // Flushes both stores.
         node.admin().run("{fsyncUnlock: 1}");
-        Path largest = Collections.max(
-                Directories.list(node.directory().resolve(directory), name),
-                Comparator.comparingLong(file -> file.toFile().length()));
-        try (FileChannel file = FileChannel.open(largest, StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.allocate(64), file.size() / 2);
-        }
+        Path largest = Collections.max(Directories.list(node.directory().resolve(directory), name), BY_SIZE);
+        damage.accept(largest);
         node.admin().run("{setParameter: 1, scrubMegabytesPerSecond: 1000}");
         Supplier<List<String>> damaged = () -> node.admin()
                 .run("{serverStatus: 1}")
