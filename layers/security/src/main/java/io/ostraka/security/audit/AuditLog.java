@@ -153,7 +153,8 @@ public final class AuditLog {
     private static void addArguments(BsonDocument details, RawDocument request, boolean succeeded) {
         BsonDocument arguments = new BsonDocument();
         for (RawCursor field = request.cursor(); field.next(); ) {
-            if (Fields.isGeneric(field.name())) {
+            // With help, the command does not run.
+            if (Fields.isGeneric(field.name()) && !field.nameEquals("help")) {
                 continue;
             }
             boolean fits =

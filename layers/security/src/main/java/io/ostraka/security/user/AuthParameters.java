@@ -84,8 +84,13 @@ public final class AuthParameters {
     }
 
     private BsonValue setMechanisms(BsonValue value) {
-        List<String> names =
-                value instanceof BsonString text ? List.of(text.getValue().split(" *, *", -1)) : List.of();
+        List<String> names = switch (value) {
+            case BsonString text -> List.of(text.getValue().split(" *, *", -1));
+            case BsonArray array
+            when array.stream().allMatch(BsonValue::isString) ->
+                array.stream().map(name -> name.asString().getValue()).toList();
+            default -> List.of();
+        };
         if (names.isEmpty() || !SUPPORTED.containsAll(names)) {
             throw ErrorCode.BAD_VALUE.because(
                     "authenticationMechanisms must be a comma-separated list of %s", SUPPORTED);

@@ -392,6 +392,23 @@ class VisibilityTest {
     }
 
     @Test
+    void theAuditLogShowsThatACommandOnlyAskedForHelp() throws IOException {
+        run(SERVERS.getFirst().root, "{dropDatabase: 1, help: true, $db: 'helped'}");
+        assertThat(Files.readAllLines(cluster.auditLog))
+                .anySatisfy(line -> assertThat(line).contains("helped", "\"help\": true"));
+    }
+
+    @Test
+    void aRejectedParameterKeepsTheAuthenticationMechanisms() {
+        MongoClient root = SERVERS.getFirst().root;
+        assertThat(code(root, "{setParameter: 1, authenticationMechanisms: 'SCRAM-SHA-256', unknown: 1, $db: 'admin'}"))
+                .isEqualTo(72);
+        assertThat(run(root, "{getParameter: 1, authenticationMechanisms: 1, $db: 'admin'}")
+                        .getList("authenticationMechanisms", String.class))
+                .contains("SCRAM-SHA-1");
+    }
+
+    @Test
     void theAuditLogRecordsBalancerChanges() throws IOException {
         for (String command : List.of("balancerStart", "balancerStop")) {
             assertThat(events(SERVERS.getLast(), "{" + command + ": 1, $db: 'admin'}"))
