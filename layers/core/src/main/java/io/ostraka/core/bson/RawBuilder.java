@@ -8,6 +8,7 @@ import java.util.Map;
 import org.bson.BsonBinary;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonSerializationException;
 import org.bson.BsonValue;
 import org.bson.codecs.BsonValueCodec;
@@ -141,6 +142,10 @@ public final class RawBuilder {
 
     private RawBuilder string(String name, byte[] utf8) {
         header((byte) 0x02, name);
+        return stringValue(utf8);
+    }
+
+    private RawBuilder stringValue(byte[] utf8) {
         reserve(utf8.length + 5);
         Bytes.putInt(bytes, length, utf8.length + 1);
         System.arraycopy(utf8, 0, bytes, length + 4, utf8.length);
@@ -203,6 +208,7 @@ public final class RawBuilder {
                 }
                 close();
             }
+            case JAVASCRIPT_WITH_SCOPE -> codeWithScope(name, value.asJavaScriptWithScope());
             default -> byLibrary(name, value);
         }
         return this;
@@ -224,6 +230,18 @@ public final class RawBuilder {
         if (depth > MAX_DEPTH) {
             throw ErrorCode.OVERFLOW.because("A computed document exceeds the maximum nesting depth");
         }
+    }
+
+    private void codeWithScope(String name, BsonJavaScriptWithScope value) {
+        header((byte) 0x0F, name);
+        int start = length;
+        reserve(4);
+        length += 4;
+        stringValue(value.getCode().getBytes(StandardCharsets.UTF_8));
+        begin();
+        fields(value.getScope());
+        end();
+        Bytes.putInt(bytes, start, length - start);
     }
 
     private void byLibrary(String name, BsonValue value) {

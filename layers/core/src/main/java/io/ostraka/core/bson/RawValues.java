@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -9,6 +10,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
@@ -29,6 +31,27 @@ public final class RawValues {
     /** Decodes a binary value from its stored content, which it takes over. */
     public static BsonBinary binary(byte subtype, byte[] content) {
         return subtype == OldBinary.SUBTYPE ? OldBinary.decode(content) : new BsonBinary(subtype, content);
+    }
+
+    /** Whether a value differs once decoded: by invalid UTF-8 in a name or a rare type, or by the order of its regex options. */
+    public static boolean changesWhenDecoded(RawCursor value) {
+        return switch (value.type()) {
+            case DOCUMENT, ARRAY -> {
+                for (RawCursor field = value.document().cursor(); field.next(); ) {
+                    if (hasInvalidName(field) || changesWhenDecoded(field)) {
+                        yield true;
+                    }
+                }
+                yield false;
+            }
+            case REGULAR_EXPRESSION, SYMBOL, JAVASCRIPT, JAVASCRIPT_WITH_SCOPE, DB_POINTER ->
+                ValueOrder.compare(value, RawCursor.of(value.value())) != 0;
+            default -> false;
+        };
+    }
+
+    private static boolean hasInvalidName(RawCursor field) {
+        return MalformedString.decode(field.array(), field.nameOffset(), field.nameLength()) instanceof MalformedString;
     }
 
     /** Returns a copy in which strings have U+FFFD for invalid UTF-8. */
@@ -57,6 +80,12 @@ public final class RawValues {
             case 0x08 -> BsonBoolean.valueOf(bytes[at] != 0);
             case 0x09 -> new BsonDateTime(Bytes.getLong(bytes, at));
             case 0x0A -> BsonNull.VALUE;
+            case 0x0F -> {
+                int codeBytes = Bytes.getInt(bytes, at + 4);
+                yield new BsonJavaScriptWithScope(
+                        new String(bytes, at + 8, codeBytes - 1, StandardCharsets.UTF_8),
+                        RawDocument.at(bytes, at + 8 + codeBytes).decode());
+            }
             case 0x10 -> new BsonInt32(Bytes.getInt(bytes, at));
             case 0x11 -> new BsonTimestamp(Bytes.getLong(bytes, at));
             case 0x12 -> new BsonInt64(Bytes.getLong(bytes, at));

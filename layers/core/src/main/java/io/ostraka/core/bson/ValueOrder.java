@@ -1,6 +1,7 @@
 package io.ostraka.core.bson;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -24,6 +25,9 @@ import org.bson.types.Decimal128;
 public final class ValueOrder implements Comparator<BsonValue> {
     /** The one instance. */
     public static final ValueOrder ORDER = new ValueOrder();
+
+    /** IEEE 754 reads a coefficient of more than 34 digits as zero. */
+    private static final BigInteger DECIMAL_COEFFICIENT_LIMIT = BigInteger.TEN.pow(34);
 
     private ValueOrder() {}
 
@@ -249,12 +253,12 @@ public final class ValueOrder implements Comparator<BsonValue> {
 
     /** The value of a finite Decimal128 with its scale; that of -0 is 0. */
     public static BigDecimal exactValue(Decimal128 value) {
-        if (!value.isNegative()) {
-            return value.bigDecimalValue();
+        BigDecimal magnitude = Decimal128.fromIEEE754BIDEncoding(value.getHigh() & Long.MAX_VALUE, value.getLow())
+                .bigDecimalValue();
+        if (magnitude.unscaledValue().compareTo(DECIMAL_COEFFICIENT_LIMIT) >= 0) {
+            return BigDecimal.valueOf(0, magnitude.scale());
         }
-        return Decimal128.fromIEEE754BIDEncoding(value.getHigh() & Long.MAX_VALUE, value.getLow())
-                .bigDecimalValue()
-                .negate();
+        return value.isNegative() ? magnitude.negate() : magnitude;
     }
 
     private static int compareDecimals(Exact one, Exact other) {

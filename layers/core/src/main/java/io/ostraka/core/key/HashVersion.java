@@ -15,8 +15,8 @@ public enum HashVersion {
     /** Data format 2 and later. Agrees with MongoDB. */
     V2(2),
     /**
-     * Data format 6, for shard keys only. It is the function of {@link #V2}, but earlier shard keys replace invalid UTF-8 before
-     * hashing, and then disagree with their index.
+     * Data format 6, for shard keys only, including ranged ones. It is the function of {@link #V2}, but earlier shard keys place
+     * a value with its invalid UTF-8 replaced, and then disagree with their index.
      */
     V3(3);
 

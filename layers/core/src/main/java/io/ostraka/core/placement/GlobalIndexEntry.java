@@ -2,6 +2,7 @@ package io.ostraka.core.placement;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.key.KeyString;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -111,10 +112,14 @@ public record GlobalIndexEntry(BsonBinary id, long document, long layout, BsonBi
                 .put(whole, FIRST_VALUE_BYTES, KEY_BYTES);
     }
 
+    /** Stored entries hash a string with its invalid UTF-8 replaced. */
     private static byte[] hash(List<BsonValue> values) {
         try {
             return MessageDigest.getInstance("SHA-256")
-                    .digest(KeyString.of(values.toArray(BsonValue[]::new)).bytes());
+                    .digest(KeyString.of(values.stream()
+                                    .map(RawValues::withValidText)
+                                    .toArray(BsonValue[]::new))
+                            .bytes());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every JDK has SHA-256", e);
         }

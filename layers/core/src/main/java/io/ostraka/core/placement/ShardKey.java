@@ -75,7 +75,7 @@ public final class ShardKey {
             throw BAD_VALUE.because("Shard key pattern is empty; name at least one field, as in {userId: 1}");
         }
         if (pattern.size() > MAX_FIELDS) {
-            throw BAD_VALUE.because("Shard key pattern %s has more than %d fields", pattern.toJson(), MAX_FIELDS);
+            throw BAD_VALUE.because("Shard key pattern %s has more than %d fields", pattern, MAX_FIELDS);
         }
         List<Field> fields = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -94,11 +94,10 @@ public final class ShardKey {
             boolean isRanged =
                     entry.getValue().isNumber() && entry.getValue().asNumber().doubleValue() == 1.0;
             if (!isHashed && !isRanged) {
-                throw BAD_VALUE.because(
-                        "Shard key %s: each field must be 1 or \"hashed\"; '%s' is not", pattern.toJson(), name);
+                throw BAD_VALUE.because("Shard key %s: each field must be 1 or \"hashed\"; '%s' is not", pattern, name);
             }
             if (isHashed && ++hashed > 1) {
-                throw BAD_VALUE.because("Shard key %s: only one field can be hashed", pattern.toJson());
+                throw BAD_VALUE.because("Shard key %s: only one field can be hashed", pattern);
             }
             refuseCollision(pattern, seen, name);
             fields.add(new Field(name, path, isHashed, BsonNull.VALUE));
@@ -139,7 +138,7 @@ public final class ShardKey {
     }
 
     public ShardKey withHashVersion(HashVersion version) {
-        return hasHashed() ? new ShardKey(pattern, defaults, fields, version) : this;
+        return hasHashed() || version == HashVersion.V3 ? new ShardKey(pattern, defaults, fields, version) : this;
     }
 
     /** The stored form. A key with a newer hash is wrapped, so that an older router rejects it and does not misroute. */
@@ -164,7 +163,7 @@ public final class ShardKey {
             String name = entry.getKey();
             if (!fields().contains(name)) {
                 throw INVALID_OPTIONS.because(
-                        "Cannot set a default for '%s': it is not a field of shard key %s", name, pattern.toJson());
+                        "Cannot set a default for '%s': it is not a field of shard key %s", name, pattern);
             }
             if (name.equals("_id")) {
                 throw INVALID_OPTIONS.because("Cannot set a default for '_id': every document has this field");
@@ -189,7 +188,7 @@ public final class ShardKey {
             if (name.startsWith(other + ".") || other.startsWith(name + ".")) {
                 throw BAD_VALUE.because(
                         "Shard key %s has a path collision between '%s' and '%s'; specify only one of them",
-                        pattern.toJson(), other, name);
+                        pattern, other, name);
             }
         }
         boolean ignored = seen.add(name);
@@ -273,35 +272,48 @@ public final class ShardKey {
      * @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where an array is at or above a field
      */
     public byte[] keyOf(RawDocument document) {
-        return encode(valuesIn(document, /* stored= */ false)).build().bytes();
+        return keyOf(document, /* stored= */ false);
     }
 
-    /**
-     * Rejects a new key that a migration could not find in the shard key index: one with invalid UTF-8 in a field name or a rare
-     * type, or before {@link HashVersion#V3} in any hashed string.
-     */
-    public void checkIndexable(RawDocument document) {
+    /** From {@link HashVersion#V3}, uses the stored bytes as the index does. Earlier keys must keep their documents in place. */
+    private byte[] keyOf(RawDocument document, boolean stored) {
+        KeyStringBuilder key = KeyString.builder();
         for (Field field : fields) {
-            RawCursor value = cursorAt(document, field, /* stored= */ true);
-            boolean replaces = field.hashed && hashVersion != HashVersion.V3;
-            if (value == null
-                    || !(mayChangeWhenDecoded(value.type()) || (replaces && value.type() == BsonType.STRING))) {
-                continue;
-            }
-            BsonValue decoded = replaces ? RawValues.withValidText(value.value()) : value.value();
-            if (ValueOrder.compare(value, RawCursor.of(decoded)) != 0) {
-                throw BAD_VALUE.because(
-                        "Shard key field '%s' contains invalid UTF-8 or unsorted regular expression options. Correct the value%s.",
-                        field.name, replaces ? ", or reshard the collection to another key in data format 6" : "");
+            RawCursor value = cursorAt(document, field, stored);
+            if (value == null) {
+                key.add(hash(field, field.absent), false);
+            } else if (hashVersion != HashVersion.V3) {
+                key.add(hash(field, value.value()), false);
+            } else if (field.hashed) {
+                key.addLong(HashedValue.of(value, hashVersion), false);
+            } else {
+                key.add(value, false);
             }
         }
+        return key.build().bytes();
     }
 
-    private static boolean mayChangeWhenDecoded(BsonType type) {
-        return switch (type) {
-            case DOCUMENT, REGULAR_EXPRESSION, SYMBOL, JAVASCRIPT, JAVASCRIPT_WITH_SCOPE, DB_POINTER -> true;
-            default -> false;
-        };
+    private long hash(RawCursor value) {
+        return hashVersion == HashVersion.V3
+                ? HashedValue.of(value, hashVersion)
+                : HashedValue.of(RawValues.withValidText(value.value()), hashVersion);
+    }
+
+    /** Rejects a value that a key from before {@link HashVersion#V3} places where its index does not list it. */
+    public void checkIndexable(RawDocument document) {
+        for (Field field : fields) {
+            RawCursor value = field.hashed && hashVersion != HashVersion.V3
+                    ? cursorAt(document, field, /* stored= */ true)
+                    : null;
+            if (value != null
+                    && !value.isNumber()
+                    && value.type() != BsonType.OBJECT_ID
+                    && ValueOrder.compare(value, RawCursor.of(RawValues.withValidText(value.value()))) != 0) {
+                throw BAD_VALUE.because(
+                        "Hashed shard key field '%s' contains invalid UTF-8 or unsorted regular expression options. Correct the value, or reshard the collection to another key in data format 6.",
+                        field.name);
+            }
+        }
     }
 
     /** The key's values in a document, hashed where the field is: what a chunk's bounds are made of. */
@@ -315,7 +327,7 @@ public final class ShardKey {
      * prevents migrations.
      */
     public byte[] keyOfStored(RawDocument document) {
-        return encode(valuesIn(document, /* stored= */ true)).build().bytes();
+        return keyOf(document, /* stored= */ true);
     }
 
     /** The values of {@link #keyOfStored} as a bound. */
@@ -326,17 +338,15 @@ public final class ShardKey {
     private List<BsonValue> valuesIn(RawDocument document, boolean stored) {
         List<BsonValue> values = new ArrayList<>(fields.size());
         for (Field field : fields) {
-            values.add(hash(field, at(document, field, stored)));
+            RawCursor value = field.hashed ? cursorAt(document, field, stored) : null;
+            values.add(value == null ? hash(field, at(document, field, stored)) : new BsonInt64(hash(value)));
         }
         return values;
     }
 
     private BsonValue hash(Field field, BsonValue value) {
-        if (!field.hashed) {
-            return value;
-        }
-        BsonValue hashed = hashVersion == HashVersion.V3 ? value : RawValues.withValidText(value);
-        return new BsonInt64(HashedValue.of(hashed, hashVersion));
+        BsonValue placed = hashVersion == HashVersion.V3 ? value : RawValues.withValidText(value);
+        return field.hashed ? new BsonInt64(HashedValue.of(placed, hashVersion)) : placed;
     }
 
     private BsonValue at(RawDocument document, Field field, boolean stored) {
@@ -354,7 +364,7 @@ public final class ShardKey {
             if (cursor.isArray() && !stored) {
                 throw SHARD_KEY_NOT_FOUND.because(
                         "Shard key cannot contain array values or array descendants: field '%s' of key %s",
-                        field.name, pattern.toJson());
+                        field.name, pattern);
             }
             if (i == field.path.length - 1) {
                 return cursor.isArray() ? null : cursor;
@@ -396,8 +406,7 @@ public final class ShardKey {
      */
     public byte[] encodeBound(BsonDocument bound) {
         if (!new ArrayList<>(bound.keySet()).equals(fields())) {
-            throw BAD_VALUE.because(
-                    "Bound %s does not have exactly the fields of shard key %s", bound.toJson(), pattern.toJson());
+            throw BAD_VALUE.because("Bound %s does not have exactly the fields of shard key %s", bound, pattern);
         }
         boolean top = bound.values().stream().allMatch(value -> value.getBsonType() == BsonType.MAX_KEY);
         return top ? HIGHEST : encode(new ArrayList<>(bound.values())).before();
@@ -411,7 +420,7 @@ public final class ShardKey {
     public BsonDocument completeBound(BsonDocument prefix) {
         List<String> names = new ArrayList<>(prefix.keySet());
         if (names.isEmpty() || names.size() > fields.size() || !names.equals(fields().subList(0, names.size()))) {
-            throw BAD_VALUE.because("Bound %s is not a prefix of shard key %s", prefix.toJson(), pattern.toJson());
+            throw BAD_VALUE.because("Bound %s is not a prefix of shard key %s", prefix, pattern);
         }
         for (var entry : prefix.entrySet()) {
             refuseImpossible(entry.getKey(), entry.getValue().getBsonType());
@@ -457,8 +466,7 @@ public final class ShardKey {
     /** Types that no document's key holds: a range or a search that names them is a mistake. */
     private void refuseImpossible(String field, BsonType type) {
         if (isImpossible(type)) {
-            throw BAD_VALUE.because(
-                    "Field '%s' of shard key %s cannot hold a value of type %s", field, pattern.toJson(), type);
+            throw BAD_VALUE.because("Field '%s' of shard key %s cannot hold a value of type %s", field, pattern, type);
         }
     }
 

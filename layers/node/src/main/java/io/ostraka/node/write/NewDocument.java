@@ -8,6 +8,7 @@ import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.time.Ids;
 import java.util.function.LongSupplier;
@@ -105,6 +106,11 @@ public final class NewDocument {
                 }
             }
             default -> {}
+        }
+        // Routers and global indexes select documents by their decoded _id.
+        if (RawValues.changesWhenDecoded(id)) {
+            throw INVALID_ID_FIELD.because(
+                    "The '_id' value cannot contain unsorted regular expression options, or invalid UTF-8 outside of a string");
         }
     }
 

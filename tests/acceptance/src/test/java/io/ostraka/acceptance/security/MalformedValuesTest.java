@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.security;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.Admin;
@@ -58,17 +59,11 @@ class MalformedValuesTest {
     @ValueSource(strings = {"1", "'hashed'"})
     void valuesKeepTheirBytesThroughUpdatesAndMigrations(String kind) {
         admin.run("{shardCollection: 'malformed.c', key: {k: " + kind + "}}");
-        run(
-                "{insert: 'c'}",
-                "documents",
-                new BsonArray(VALUES.stream().map(value -> document(value, 0)).toList()));
+        insertValues();
         for (String update : List.of("{$inc: {'o.n': 1}}", "[{$set: {o: {$mergeObjects: ['$o', {n: 2}]}}}]")) {
             run("{update: 'c'}", "updates", BsonArray.parse("[{q: {}, multi: true, u: " + update + "}]"));
         }
-        var chunk = admin.chunks("malformed.c").getFirst();
-        admin.run(new Document("moveChunk", "malformed.c")
-                .append("bounds", List.of(chunk.get("min"), chunk.get("max")))
-                .append("to", chunk.getString("shard").equals("shard0") ? "shard1" : "shard0"));
+        moveFirstChunk();
         for (BsonValue value : VALUES) {
             for (String path : List.of("_id", "k", "o.s")) {
                 assertThat(found(run("{find: 'c'}", "filter", new BsonDocument(path, value))))
@@ -80,16 +75,58 @@ class MalformedValuesTest {
     }
 
     @Test
-    void aShardKeyWithAnInvalidFieldNameIsRejected() {
+    void aShardKeyWithAnInvalidFieldNameSurvivesAMigration() {
         admin.run("{shardCollection: 'malformed.c', key: {k: 'hashed'}}");
+        String documents = IntStream.range(0, 30)
+                .mapToObj(i -> "{k: {'~~~': " + i + "}}")
+                .toList()
+                .toString();
         byte[] request = RawDocument.of(
-                        WireClient.command("{insert: 'c', documents: [{k: {'~': 1}}], $db: 'malformed'}"))
+                        WireClient.command("{insert: 'c', documents: " + documents + ", $db: 'malformed'}"))
                 .toByteArray();
-        for (int i = 4; i < request.length; i++) {
-            request[i] = request[i] == '~' ? (byte) 0xFF : request[i];
-        }
-        BsonArray errors = client.send(RawDocument.of(request)).toBson().getArray("writeErrors");
-        assertThat(errors.getFirst().asDocument()).containsEntry("code", new BsonInt32(2));
+        String bytes = new String(request, ISO_8859_1).replace("~~~", "\u00ff\u00fe\u00ff");
+        assertThat(client.send(RawDocument.of(bytes.getBytes(ISO_8859_1))).get("n"))
+                .isEqualTo(new BsonInt32(30));
+        moveFirstChunk();
+        assertThat(found(run("{find: 'c'}", "filter", new BsonDocument()))).hasSize(30);
+    }
+
+    @Test
+    void anIdThatNoFilterCouldSelectIsRejected() {
+        String insert = new String(
+                RawDocument.of(WireClient.command("{insert: 'c', documents: [{_id: {'~~~': 1}}], $db: 'malformed'}"))
+                        .toByteArray(),
+                ISO_8859_1);
+        RawDocument reply = client.send(
+                RawDocument.of(insert.replace("~~~", "\u00ff\u00fe\u00ff").getBytes(ISO_8859_1)));
+        assertThat(reply.toBson().getArray("writeErrors").getFirst().asDocument())
+                .containsEntry("code", new BsonInt32(53));
+    }
+
+    @Test
+    void aMalformedChunkBoundLosesNoDocuments() {
+        admin.run("{shardCollection: 'malformed.c', key: {k: 1}}");
+        insertValues();
+        String to = admin.owners("malformed.c").contains("shard0") ? "shard1" : "shard0";
+        BsonDocument split = WireClient.command("{split: 'malformed.c', $db: 'admin'}");
+        assertThat(WireClient.code(client.send(split.append("middle", new BsonDocument("k", VALUES.get(10))))))
+                .isZero();
+        admin.run("{moveChunk: 'malformed.c', find: {k: {$maxKey: 1}}, to: '" + to + "'}");
+        assertThat(found(run("{find: 'c'}", "filter", new BsonDocument()))).hasSameSizeAs(VALUES);
+    }
+
+    private void insertValues() {
+        run(
+                "{insert: 'c'}",
+                "documents",
+                new BsonArray(VALUES.stream().map(value -> document(value, 0)).toList()));
+    }
+
+    private void moveFirstChunk() {
+        Document chunk = admin.chunks("malformed.c").getFirst();
+        admin.run(new Document("moveChunk", "malformed.c")
+                .append("bounds", List.of(chunk.get("min"), chunk.get("max")))
+                .append("to", chunk.getString("shard").equals("shard0") ? "shard1" : "shard0"));
     }
 
     private static BsonDocument document(BsonValue value, int count) {

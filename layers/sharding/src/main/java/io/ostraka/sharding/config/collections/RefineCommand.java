@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -62,8 +63,12 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
         Optional<ShardId> owner = services.catalog()
                 .table(request.namespace)
                 .flatMap(table -> table.shards().stream().findFirst());
-        if (!row.key().hasHashed() && owner.isPresent()) {
+        if (!row.key().hasHashed() && longer.hasHashed() && owner.isPresent()) {
             longer = HashSelection.inPlace(services, request.namespace, longer, owner.get(), operation);
+            if (row.key().hashVersion() != HashVersion.V3) {
+                // The existing fields must keep their placement.
+                longer = longer.withHashVersion(longer.hashVersion().forIndex());
+            }
         }
         if (row.key().equals(longer)) {
             return RawDocument.EMPTY;

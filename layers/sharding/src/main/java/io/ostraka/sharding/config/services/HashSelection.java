@@ -2,6 +2,7 @@ package io.ostraka.sharding.config.services;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -25,7 +26,8 @@ public final class HashSelection {
     /** For a collection that stays on its shard: the key must agree with the hashed indexes there. */
     public static ShardKey inPlace(
             ConfigServices services, Namespace namespace, ShardKey key, ShardId owner, Operation operation) {
-        if (!key.hasHashed()) {
+        if (!key.hasHashed()
+                && !DataFormat.HASH_VERSION_3.isAllowedIn(services.store().formatVersion())) {
             return key;
         }
         try {
