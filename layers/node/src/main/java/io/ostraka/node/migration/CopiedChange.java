@@ -1,7 +1,7 @@
 package io.ostraka.node.migration;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** A change that a migration or resharding recipient receives from a donor. */
@@ -10,6 +10,6 @@ public sealed interface CopiedChange {
     /** Inserts or replaces a document. */
     record Put(RawDocument document) implements CopiedChange {}
 
-    /** Deletes the donor's documents with this {@code _id} from the copy. */
-    record Delete(BsonValue id) implements CopiedChange {}
+    /** Deletes the donor's documents with this {@code _id} from the copy. Decoding could change its bytes. */
+    record Delete(RawCursor id) implements CopiedChange {}
 }

@@ -243,7 +243,7 @@ public final class MigrationWriter {
             switch (moved) {
                 case CopiedChange.Put(var document) -> put(document);
                 case CopiedChange.Delete(var value) -> {
-                    RawDocument named = new RawBuilder(64).put("_id", value).build();
+                    RawDocument named = new RawBuilder(64).value("_id", value).build();
                     delete(parts.indexer()
                             .keys(target.idIndex(), named)
                             .keys()

@@ -1,6 +1,7 @@
 package io.ostraka.node.migration;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.key.KeyString;
@@ -214,9 +215,9 @@ public final class ReshardWriter {
             }
         }
 
-        private void gone(BsonValue value) {
-            KeyString id = idKey(target, value);
-            List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, value));
+        private void gone(RawCursor value) {
+            KeyString id = target.collation().key(value);
+            List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, value.value()));
             for (RecordId record : had) {
                 RawDocument before = present(record);
                 changes.uncopy(target, record, before, parts.indexer().keys(target, before));

@@ -8,6 +8,7 @@ import static io.ostraka.node.member.TestMember.document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
@@ -225,10 +226,10 @@ class OwnershipTest {
                         into(100, 200),
                         List.of(
                                 new CopiedChange.Put(document("{_id: 2, x: 151, changed: true}")),
-                                new CopiedChange.Delete(new BsonInt32(3)),
-                                new CopiedChange.Delete(new BsonInt32(99)),
+                                new CopiedChange.Delete(RawCursor.of(new BsonInt32(3))),
+                                new CopiedChange.Delete(RawCursor.of(new BsonInt32(99))),
                                 new CopiedChange.Put(document("{_id: 4, x: 153}")),
-                                new CopiedChange.Delete(new BsonInt32(4)),
+                                new CopiedChange.Delete(RawCursor.of(new BsonInt32(4))),
                                 new CopiedChange.Put(document("{_id: 4, x: 154}"))),
                         List.of(),
                         test.operation())
@@ -270,7 +271,7 @@ class OwnershipTest {
                         into(100, 200),
                         List.of(
                                 new CopiedChange.Put(document("{_id: 1, x: 151, changed: true}")),
-                                new CopiedChange.Delete(new BsonInt32(2)),
+                                new CopiedChange.Delete(RawCursor.of(new BsonInt32(2))),
                                 new CopiedChange.Put(document("{_id: 2, x: 153}"))),
                         List.of(),
                         test.operation())

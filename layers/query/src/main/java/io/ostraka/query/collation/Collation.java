@@ -93,7 +93,7 @@ public final class Collation {
 
     private static RuleBasedCollator collator(String locale, BsonDocument document) {
         return CollationLocales.collator(locale)
-                .orElseThrow(() -> BAD_VALUE.because("Field 'locale' is invalid in: %s", document.toJson()));
+                .orElseThrow(() -> BAD_VALUE.because("Field 'locale' is invalid in: %s", document));
     }
 
     private static void apply(BsonDocument document, RuleBasedCollator collator) {
@@ -265,6 +265,11 @@ public final class Collation {
             meter.add(KEY_COPIES * Math.max(0, key.length - ORDINARY_KEY_BYTES * (text.length() + 1)));
         }
         return new BsonString(new String(key, 0, key.length - 1, StandardCharsets.ISO_8859_1)); // it ends with a zero
+    }
+
+    /** The index key of a value as it is stored, which decoding could change. */
+    public KeyString key(RawCursor value) {
+        return KeyString.builder().add(fold(value), false).build();
     }
 
     /** The order of values under this collation. */

@@ -127,11 +127,11 @@ public abstract class CopyStream {
         }
     }
 
-    /** A lack of memory may be permanent, so it fails the copy on the last attempt. */
+    /** A lack of memory or a bug may be permanent, so it fails the copy on the last attempt. */
     private boolean isRetryable(CommandException error) {
         return switch (error.code()) {
             case TEMPORARILY_UNAVAILABLE -> true;
-            case EXCEEDED_MEMORY_LIMIT -> failures + 1 < maxFailures;
+            case EXCEEDED_MEMORY_LIMIT, INTERNAL_ERROR -> failures + 1 < maxFailures;
             default -> error.code().kind() != ErrorCode.Kind.USER;
         };
     }

@@ -3,6 +3,7 @@ package io.ostraka.sharding.mover;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
@@ -31,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 
 /**
  * Serves a migration's recipient: batches of documents, each from a new snapshot, and the oplog since the migration
@@ -182,7 +182,7 @@ final class MigrationFeed extends CopyFeed {
         if (stays) {
             batch.putWritten(header, written.orElseThrow());
         } else {
-            BsonValue id = header.documentKey().orElseThrow().get("_id");
+            RawCursor id = header.documentKey().orElseThrow().find("_id");
             batch.delete(id);
             // What is there now, rather than at the time of the row: of what has changed since there are more rows.
             inRange(view, collection, id, key).forEach(batch::put);
@@ -190,7 +190,7 @@ final class MigrationFeed extends CopyFeed {
     }
 
     /** The documents of an {@code _id} in the range: hardly ever more than one. */
-    private List<RawDocument> inRange(View view, CollectionEntry entry, BsonValue id, ShardKey key) {
+    private List<RawDocument> inRange(View view, CollectionEntry entry, RawCursor id, ShardKey key) {
         return Lookup.all(view, entry, entry.collation().key(id)).stream()
                 .map(Lookup.Found::document)
                 .filter(document -> donation.range().contains(key.keyOfStored(document)))

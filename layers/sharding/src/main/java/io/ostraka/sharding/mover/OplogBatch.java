@@ -1,6 +1,7 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.node.change.OplogRow;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** A size-limited batch of changes to one collection, which a migration or resharding donor sends to a recipient. */
@@ -121,9 +121,9 @@ public final class OplogBatch {
     }
 
     /** Adds a deletion by {@code _id}. */
-    public void delete(BsonValue id) {
+    public void delete(RawCursor id) {
         changes.put(new Object(), new CopiedChange.Delete(id));
-        bytes += new RawBuilder(64).put("i", id).size();
+        bytes += new RawBuilder(64).value("i", id).size();
     }
 
     /** Adds the session record if the entry belongs to a retryable write. */

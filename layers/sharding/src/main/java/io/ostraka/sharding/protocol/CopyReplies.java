@@ -94,7 +94,7 @@ public final class CopyReplies {
         private static CopiedChange change(RawDocument element) {
             RawCursor document = element.find("d");
             return document == null
-                    ? new CopiedChange.Delete(element.get("i"))
+                    ? new CopiedChange.Delete(element.find("i"))
                     : new CopiedChange.Put(document.document());
         }
 
@@ -113,7 +113,7 @@ public final class CopyReplies {
                 reply.openDocument(Integer.toString(i));
                 switch (changes.get(i)) {
                     case CopiedChange.Put(var document) -> reply.put("d", document);
-                    case CopiedChange.Delete(var id) -> reply.put("i", id);
+                    case CopiedChange.Delete(var id) -> reply.value("i", id);
                 }
                 reply.close();
             }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.reshard;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.bson.BsonBinary;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Serves one resharding recipient the documents that the new shard key assigns to it. */
@@ -118,13 +118,13 @@ final class ReshardFeed extends CopyFeed {
         if (OplogImages.isSuperseded(view.store(), collection.ident(), entry)) {
             return;
         }
-        BsonValue id = entry.header().documentKey().orElseThrow().get("_id");
+        RawCursor id = entry.header().documentKey().orElseThrow().find("_id");
         // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
         List<Lookup.Found> current = Lookup.isUnique(collection)
                 ? List.of()
                 : Lookup.all(view, collection, collection.collation().key(id));
         if (current.size() > 1) {
-            throw RecipientOperation.sameId(donor.plan().namespace(), id);
+            throw RecipientOperation.sameId(donor.plan().namespace(), id.value());
         }
 
         Optional<RawDocument> written = entry.after().filter(this::isForRecipient);
