@@ -2,7 +2,11 @@ package io.ostraka.command.admin;
 
 import io.ostraka.command.dispatch.TypeNames;
 import io.ostraka.core.bson.RawDocument;
+import java.io.BufferedWriter;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -12,6 +16,9 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.codecs.BsonDocumentCodec;
+import org.bson.codecs.EncoderContext;
+import org.bson.json.JsonWriter;
 
 /** The query shape of a find, distinct or aggregate: the command with filter values replaced by their types. */
 record CommandShape(BsonDocument document) {
@@ -87,10 +94,16 @@ record CommandShape(BsonDocument document) {
     /** The shape's hash, as 64 hexadecimal digits. */
     String hash() {
         try {
-            byte[] text = document.toJson().getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of()
-                    .withUpperCase()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text));
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            // The JSON of long field names may not fit in the heap.
+            JsonWriter json = new JsonWriter(new BufferedWriter(
+                    new OutputStreamWriter(
+                            new DigestOutputStream(OutputStream.nullOutputStream(), digest), StandardCharsets.UTF_8),
+                    256));
+            new BsonDocumentCodec()
+                    .encode(json, document, EncoderContext.builder().build());
+            json.flush();
+            return HexFormat.of().withUpperCase().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }

@@ -49,7 +49,7 @@ public record ConcernDefaults(Optional<BsonDocument> read, Optional<BsonDocument
             throw BAD_VALUE.because(
                     "%s is not suitable for the default read concern: the level must be \"local\", "
                             + "\"available\" or \"majority\"",
-                    concern.toJson());
+                    concern);
         }
     }
 
@@ -63,7 +63,7 @@ public record ConcernDefaults(Optional<BsonDocument> read, Optional<BsonDocument
         boolean counts = w.isNumber() && w.asNumber().longValue() >= 1 || w.isString() || w.isDocument();
         if (!counts) {
             throw BAD_VALUE.because(
-                    "%s is not suitable for the default write concern: 'w' must be at least 1", concern.toJson());
+                    "%s is not suitable for the default write concern: 'w' must be at least 1", concern);
         }
     }
 

@@ -1,7 +1,10 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.error.MessageJson;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Formattable;
+import java.util.Formatter;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -12,7 +15,7 @@ import org.bson.BsonValue;
  * <p>The bytes must have been checked by {@link BsonCheck} once, where they entered the process; nothing here checks
  * them again.
  */
-public final class RawDocument {
+public final class RawDocument implements Formattable {
     /** The document without fields. */
     public static final RawDocument EMPTY = new RawDocument(new byte[] {5, 0, 0, 0, 0}, 0);
 
@@ -200,5 +203,12 @@ public final class RawDocument {
     @Override
     public String toString() {
         return toBson().toJson();
+    }
+
+    /** Shortens a large document in a message. */
+    @Override
+    public void formatTo(Formatter formatter, int flags, int width, int precision) {
+        String json = MessageJson.of(toBson());
+        formatter.format("%s", precision < 0 ? json : json.substring(0, Math.min(precision, json.length())));
     }
 }

@@ -1,9 +1,11 @@
 package io.ostraka.core.error;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.bson.BsonDocument;
 
 /**
  * Every error a client can receive: the number and the name are protocol, the kind says who must act and is the only
@@ -736,8 +738,7 @@ public enum ErrorCode {
      * @param arguments the pattern's arguments
      */
     public CommandException because(String reason, Object... arguments) {
-        return new CommandException(
-                this, arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, arguments));
+        return new CommandException(this, format(reason, arguments));
     }
 
     /**
@@ -745,9 +746,13 @@ public enum ErrorCode {
      * no caller needs to recognize.
      */
     public static CommandException location(int number, String reason, Object... arguments) {
-        return new CommandException(
-                of(number).orElse(LOCATION),
-                number,
-                arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, arguments));
+        return new CommandException(of(number).orElse(LOCATION), number, format(reason, arguments));
+    }
+
+    private static String format(String reason, Object[] arguments) {
+        Object[] shortened = Arrays.stream(arguments)
+                .map(each -> each instanceof BsonDocument document ? MessageJson.of(document) : each)
+                .toArray();
+        return arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, shortened);
     }
 }

@@ -149,7 +149,7 @@ public final class CollectionWriter {
         if (!ListedOptions.areEquivalent(existing.options(), wanted.options())) {
             throw NAMESPACE_EXISTS.because(
                     "namespace %s already exists, but with different options: %s",
-                    existing.namespace(), existing.options().toJson());
+                    existing.namespace(), existing.options());
         }
     }
 

@@ -130,7 +130,7 @@ public final class GlobalIndexChanges {
         if (sizes.getCount() > MAX_DOCUMENT_ENTRIES || sizes.getSum() > MAX_DOCUMENT_BYTES) {
             throw ErrorCode.TRANSACTION_TOO_LARGE.because(
                     "Document %.200s of %s needs %d global index entries of %d bytes in total. The limit for one document is %d entries and %d MB.",
-                    new BsonDocument("_id", image.document.get("_id")).toJson(),
+                    new BsonDocument("_id", image.document.get("_id")),
                     collection.namespace(),
                     sizes.getCount(),
                     sizes.getSum(),

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.DOCUMENT_VALIDATION_FAILURE;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -174,7 +175,7 @@ public final class Validators {
                     20_000_018,
                     "Storing a document in {namespace} that failed validation: {details}",
                     collection.namespace(),
-                    info.toJson());
+                    MessageJson.of(info));
             return;
         }
         throw DOCUMENT_VALIDATION_FAILURE.because("Document failed validation").with(new BsonDocument("errInfo", info));

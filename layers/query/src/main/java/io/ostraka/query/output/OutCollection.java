@@ -72,7 +72,7 @@ public final class OutCollection {
                         7406103,
                         "%s is a time series with other options: %s; omit 'timeseries' to keep them",
                         target,
-                        series.toJson());
+                        series);
             }
         });
     }

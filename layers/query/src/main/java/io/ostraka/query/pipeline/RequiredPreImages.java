@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -45,7 +46,7 @@ final class RequiredPreImages {
     }
 
     private static boolean readsPreImage(BsonDocument source) {
-        return source.toJson().contains(FIELD);
+        return new String(RawDocument.of(source).toByteArray(), StandardCharsets.ISO_8859_1).contains(FIELD);
     }
 
     void check(RawDocument event, RunContext context) {

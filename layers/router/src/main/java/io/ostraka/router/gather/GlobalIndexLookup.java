@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.GlobalIndexEntry;
@@ -126,7 +127,7 @@ public final class GlobalIndexLookup {
                 if (GlobalIndexBounds.choose(List.of(full), filter, routing.collation(collation))
                         .isPresent()) {
                     return "; global index '" + index.name() + "' is not used because its partial filter "
-                            + partial.toJson() + " may exclude matches";
+                            + MessageJson.of(partial) + " may exclude matches";
                 }
             }
         }

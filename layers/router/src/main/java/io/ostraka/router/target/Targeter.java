@@ -1,6 +1,7 @@
 package io.ostraka.router.target;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.RoutingTable;
@@ -144,8 +145,8 @@ public final class Targeter {
         String first = key.fields().getFirst();
         Optional<Filter> branch = unboundedBranch(key, filter);
         if (branch.isPresent()) {
-            return "the $or branch " + FilterPrinter.print(branch.get()).toJson() + " does not restrict '" + first
-                    + "', the first field of shard key " + key + "; every branch must restrict it";
+            return "the $or branch " + MessageJson.of(FilterPrinter.print(branch.get())) + " does not restrict '"
+                    + first + "', the first field of shard key " + key + "; every branch must restrict it";
         }
         boolean ranged = key.isHashed(0)
                 && !FilterBounds.of(filter, FieldPath.of(first), true)

@@ -95,7 +95,7 @@ public final class WriteConcern implements WriteConcernGate.Replication {
         }
         if (!counts.values().stream().allMatch(BsonNumber.class::isInstance)) {
             throw UNSATISFIABLE_WRITE_CONCERN.because(
-                    "The tag counts of a write concern mode must be numbers: %s", counts.toJson());
+                    "The tag counts of a write concern mode must be numbers: %s", counts);
         }
         return members -> counts.entrySet().stream()
                 .allMatch(entry -> members.stream()
