@@ -16,7 +16,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.timeseries.BucketInsert;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.gather.BucketNamespace;
@@ -144,7 +144,7 @@ final class WriteCommands {
         @Override
         public RawDocument run(BulkWriteRequest request, Operation operation) {
             BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
-            StreamCursor cursor = new StreamCursor(operation, _ -> DocumentStream.of(results.rows()));
+            StreamCursor cursor = new StreamCursor(operation, _ -> ChargedStream.ofListing(results.rows()));
             BatchReply batch = BatchReply.first(
                     BulkWriteRequest.NAMESPACE, request.batchSize().orElse(FindRequest.FIRST_BATCH));
             return results.withTotals(

@@ -1,5 +1,6 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.write.UpsertedIdLimit;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -18,7 +19,8 @@ import org.bson.BsonValue;
 final class BatchResult {
     private final boolean counts;
     private final TreeMap<Integer, RawDocument> errors = new TreeMap<>();
-    private final TreeMap<Integer, BsonValue> upserted = new TreeMap<>();
+    private final TreeMap<Integer, RawDocument> upserted = new TreeMap<>();
+    private final UpsertedIdLimit upsertedIds = new UpsertedIdLimit();
     private final List<BsonValue> concernErrors = new ArrayList<>();
     private final TreeMap<Integer, BsonValue> retried = new TreeMap<>();
     private long matched;
@@ -49,7 +51,9 @@ final class BatchResult {
     }
 
     void upserted(int index, BsonValue id) {
-        upserted.put(index, id);
+        upsertedIds.add(id);
+        upserted.put(
+                index, new RawBuilder(32).put("index", index).put("_id", id).build());
     }
 
     /** @param error as a shard wrote it */
@@ -81,9 +85,12 @@ final class BatchResult {
             reply.put("nModified", number(modified));
         }
         if (!upserted.isEmpty()) {
-            BsonArray all = new BsonArray();
-            upserted.forEach((index, id) -> all.add(new BsonDocument("index", new BsonInt32(index)).append("_id", id)));
-            reply.put("upserted", all);
+            reply.openArray("upserted");
+            int position = 0;
+            for (RawDocument entry : upserted.values()) {
+                reply.put(Integer.toString(position++), entry);
+            }
+            reply.close();
         }
         if (!errors.isEmpty()) {
             reply.openArray("writeErrors");

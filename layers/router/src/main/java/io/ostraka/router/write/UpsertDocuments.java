@@ -16,6 +16,8 @@ import io.ostraka.router.gather.ClusterServices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.types.ObjectId;
 
 /**
  * The documents that upserts make where nothing matches: made here, as their keys say on which shard they belong, with an
@@ -50,6 +52,16 @@ public final class UpsertDocuments {
             Optional<RawDocument> arrayFilters,
             Optional<RawDocument> constants,
             Collation collation) {
+        return updater(filter, modification, arrayFilters, constants, collation, services.ids()::documentId);
+    }
+
+    Updater updater(
+            RawDocument filter,
+            Modification modification,
+            Optional<RawDocument> arrayFilters,
+            Optional<RawDocument> constants,
+            Collation collation,
+            Supplier<ObjectId> ids) {
         Variables all = constants.map(more -> variables.with(more.toBson())).orElse(variables);
         Update update = switch (modification) {
             case Modification.Operators(var operators) -> UpdateParser.parse(operators, documents(arrayFilters), all);
@@ -57,9 +69,7 @@ public final class UpsertDocuments {
             case Modification.Pipeline(var stages) -> UpdateParser.parsePipeline(stages, all);
         };
         return Updater.of(
-                update,
-                FilterParser.parse(filter.toBson(), all),
-                new UpdateContext(context.with(collation), services.ids()::documentId));
+                update, FilterParser.parse(filter.toBson(), all), new UpdateContext(context.with(collation), ids));
     }
 
     private static List<RawDocument> documents(Optional<RawDocument> array) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A received message that waits for memory in a temporary file, or on the heap if no file can be written. */
+/** A message that waits for memory in a temporary file, or on the heap if no file can be written. */
 @NullMarked
 final class ParkedFrame implements AutoCloseable {
     /** The JDK keeps a native buffer of the largest write for each thread. */
@@ -50,7 +50,7 @@ final class ParkedFrame implements AutoCloseable {
             frame.put(piece);
         }
         if (frame.hasRemaining()) {
-            throw new IOException("The temporary file of a waiting request was truncated");
+            throw new IOException("The temporary file of a waiting message was truncated");
         }
         return frame.array();
     }

@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
  * proved to be of the cluster, each request gets a thread of its own, unless it said that they come one by one.
  */
 final class ServerConnection {
+    private static final int UNPARKED_REPLY_BYTES = 256 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     /** Smaller answers do not get smaller. */
     private static final int COMPRESSED_FROM = 256;
@@ -241,7 +243,17 @@ final class ServerConnection {
                 }
                 int flags = next.isPresent() || repeated.isPresent() ? Message.MORE_TO_COME : 0;
                 try {
-                    send(id, answers, flags, reply, msg.compressor());
+                    if (hasRoomFor(reply)) {
+                        send(id, answers, flags, reply, msg.compressor());
+                    } else {
+                        try (ParkedFrame parked =
+                                new ParkedFrame(FrameEncoder.encode(id, answers, flags, reply), server.spill())) {
+                            int size = reply.size();
+                            reply = null; // It must not stay on the heap during the wait.
+                            awaitRoomForReply(size);
+                            send(parked.read());
+                        }
+                    }
                 } catch (IOException disconnected) {
                     if (repeated.isPresent()) {
                         var _ = run(ExhaustCursor.kill(asked), new CompletableFuture<>());
@@ -252,6 +264,30 @@ final class ServerConnection {
             }
         }
         runningSince = 0;
+    }
+
+    /**
+     * A slow client holds its reply for minutes. A router cannot know the size of a shard's reply in advance, nor fail a write
+     * that has taken effect, so one that does not fit waits on disk. A member's reservation for documents covers its reply.
+     */
+    private static boolean hasRoomFor(Reply reply) {
+        if (reply.size() <= UNPARKED_REPLY_BYTES) {
+            return true;
+        }
+        RequestMemory memory = RequestMemory.current();
+        return memory.documentBytes() > 0
+                || reply.said().find("cursor") != null
+                || memory.tryReserveReply(reply.said().size());
+    }
+
+    private static void awaitRoomForReply(int size) throws IOException {
+        RequestMemory memory = RequestMemory.current();
+        memory.interruptWith(() -> {}); // The operation has ended.
+        try {
+            memory.reserveReply(size);
+        } catch (CommandException exhausted) {
+            throw new IOException(exhausted.getMessage(), exhausted);
+        }
     }
 
     private void refuse(Incoming.Wrong wrong) throws IOException {

@@ -3,8 +3,11 @@ package io.ostraka.acceptance.security;
 import static io.ostraka.acceptance.security.WireClient.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.wire.message.Message;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -84,6 +87,65 @@ class AmplifiedWriteTest extends SmallServersFixture {
                 assertThat(codes.get()).containsExactly(121);
             }
         }
+    }
+
+    @Test
+    void aRouterDoesNotKeepTheDocumentsOfUpserts() throws IOException {
+        String upserts = "{q: {}, u: [{$set: {x: '$$v'}}], upsert: true, multi: true},".repeat(600);
+        run("{shardCollection: 'd.upserts', key: {k: 1}, $db: 'admin'}");
+        RawDocument reply = run(
+                "{update: 'upserts', ordered: false, let: {v: '" + TEXT.repeat(5) + "'}, updates: [" + upserts + "]}");
+        assertThat(reply.get("n")).isEqualTo(new BsonInt32(600));
+    }
+
+    @Test
+    void theReasonForABroadcastQuotesOnlyPartOfAFilter() throws IOException {
+        String text = "\u0100" + String.valueOf((char) 1).repeat(15_000_000);
+        assertThat(code(send("{find: 'c', filter: {$or: [{_id: 1}, {z: '" + text + "'}]}}")))
+                .isZero();
+    }
+
+    @Test
+    void unreadRepliesDoNotFillTheHeapOfARouter() throws Exception {
+        run("{insert: 'unread', documents: [{_id: 1, s: '" + TEXT.repeat(75) + "'}]}");
+        Message request = Message.of(
+                1,
+                RawDocument.of(
+                        WireClient.command("{findAndModify: 'unread', query: {_id: 1}, update: {$inc: {n: 1}}}")));
+        List<WireClient> clients = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 45; i++) {
+                clients.add(new WireClient(servers.router, "root"));
+            }
+            clients.forEach(client -> client.post(request));
+            try (WireClient observer = new WireClient(servers.router, "root")) {
+                Awaiting.await(() -> observer.run("{serverStatus: 1}")
+                                .getDocument("memoryBudget")
+                                .getDocument("replies")
+                                .getNumber("waiting")
+                                .intValue()
+                        > 25);
+            }
+            // The server may close the slowest clients first.
+            List<Callable<Integer>> readers = clients.stream()
+                    .<Callable<Integer>>map(client -> () -> code(client.receive()))
+                    .toList();
+            assertThat(threads.invokeAll(readers))
+                    .filteredOn(result -> result.state() == Future.State.SUCCESS)
+                    .hasSizeGreaterThan(25)
+                    .allSatisfy(result -> assertThat(result.resultNow()).isZero());
+        } finally {
+            clients.forEach(WireClient::close);
+        }
+    }
+
+    @Test
+    void aBulkWriteLimitsItsUpsertedIds() throws IOException {
+        String pair =
+                "{update: 0, filter: {k: 1}, updateMods: [{$set: {_id: '$$v'}}], upsert: true}, {delete: 0, filter: {k: 1}},";
+        assertThat(code(send("{bulkWrite: 1, nsInfo: [{ns: 'd.ids'}], let: {v: '" + TEXT.repeat(5) + "'}, ops: ["
+                        + pair.repeat(600) + "], $db: 'admin'}")))
+                .isEqualTo(10334);
     }
 
     @Test

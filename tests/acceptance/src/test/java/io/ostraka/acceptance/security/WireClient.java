@@ -64,8 +64,21 @@ final class WireClient implements AutoCloseable {
     }
 
     RawDocument send(Message message) {
+        post(message);
+        return receive();
+    }
+
+    /** Sends a request without reading its reply. */
+    void post(Message message) {
         try {
             link.send(FrameEncoder.encode(message));
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    RawDocument receive() {
+        try {
             byte[] reply = link.arrives(TIMEOUT.toNanos()) ? link.receive() : null;
             if (reply == null) {
                 throw new EOFException("no reply");

@@ -36,6 +36,7 @@ public final class BulkWriteResults {
     private final Map<String, Long> totals = new HashMap<>();
     private final TreeSet<Integer> retried = new TreeSet<>();
     private Optional<BsonValue> concernError = Optional.empty();
+    private final UpsertedIdLimit upsertedIds = new UpsertedIdLimit();
     private boolean stopped;
 
     private BulkWriteResults(BulkWriteRequest request, Operation operation) {
@@ -77,8 +78,9 @@ public final class BulkWriteResults {
                 run.kind().command(),
                 words,
                 operation.options().ofStatements(run.namespace().database(), numbers));
+        BsonDocument reply;
         try {
-            took(run, runner.run(run.kind(), fields, part).toBson());
+            reply = runner.run(run.kind(), fields, part).toBson();
         } catch (CommandException failed) {
             boolean ofAll = operation.isInTransaction()
                     ? RetryLabels.isTransient(failed.code())
@@ -91,7 +93,9 @@ public final class BulkWriteResults {
                 error.remove("ok");
                 failed(run.first() + i, run.kind(), RetainedErrors.encode(error).toBson());
             }
+            return;
         }
+        took(run, reply);
     }
 
     private void took(Run run, BsonDocument reply) {
@@ -146,6 +150,7 @@ public final class BulkWriteResults {
             row.append("nModified", new BsonInt32((int) number(reply, "nModified")));
         }
         if (upserted != null) {
+            upsertedIds.add(upserted);
             row.append("upserted", new BsonDocument("_id", upserted));
         }
         rows.add(RawDocument.of(row));

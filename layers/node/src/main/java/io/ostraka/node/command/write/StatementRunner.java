@@ -1,5 +1,6 @@
 package io.ostraka.node.command.write;
 
+import io.ostraka.command.request.write.UpsertedIdLimit;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -46,12 +47,6 @@ final class StatementRunner {
 
     /** Statements that run together are parsed at once, but a request reserves memory only for its largest. */
     private static final int TOGETHER_BYTES_MAX = 512 << 10;
-
-    /** A pipeline can compute {@code _id}s that are far larger than its request. More than this fits in no reply. */
-    private static final int UPSERTED_BYTES_MAX = 48_000_000;
-
-    /** More than the ordinary {@code _id}s of a full batch. */
-    private static final int UPSERTED_BYTES_EXEMPT = 8 << 20;
 
     private final Function<EditOutcome, RawDocument> result;
     private final Operation operation;
@@ -145,12 +140,12 @@ final class StatementRunner {
     }
 
     private void reserveUpserted() {
-        if (upsertedBytes > UPSERTED_BYTES_MAX) {
+        if (upsertedBytes > UpsertedIdLimit.MAX_BYTES) {
             throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
                     "The update stopped after %d upserts, because their _id values do not fit in a reply. Send smaller batches.",
                     upserted.size());
         }
-        if (upsertedBytes > UPSERTED_BYTES_EXEMPT) {
+        if (upsertedBytes > UpsertedIdLimit.EXEMPT_BYTES) {
             operation.memory().reserveReply(upsertedBytes);
         }
     }
