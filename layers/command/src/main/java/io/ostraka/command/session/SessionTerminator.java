@@ -53,7 +53,12 @@ public final class SessionTerminator {
     public void killIf(Predicate<RawDocument> condition, Operation asking) {
         Set<RawDocument> all = new LinkedHashSet<>(sessions.all());
         operations.all().forEach(operation -> operation.options().lsid().ifPresent(all::add));
-        all.stream().filter(condition).forEach(lsid -> kill(lsid, asking));
+        for (RawDocument lsid : all) {
+            asking.checkAlive();
+            if (condition.test(lsid)) {
+                kill(lsid, asking);
+            }
+        }
     }
 
     /** Ends idle sessions. A session with a running operation is not idle. */

@@ -15,7 +15,7 @@ import org.bson.BsonValue;
  * <p>The bytes must have been checked by {@link BsonCheck} once, where they entered the process; nothing here checks
  * them again.
  */
-public final class RawDocument implements Formattable {
+public final class RawDocument implements Comparable<RawDocument>, Formattable {
     /** The document without fields. */
     public static final RawDocument EMPTY = new RawDocument(new byte[] {5, 0, 0, 0, 0}, 0);
 
@@ -203,6 +203,12 @@ public final class RawDocument implements Formattable {
     @Override
     public String toString() {
         return toBson().toJson();
+    }
+
+    /** Orders by bytes. It keeps hash tables fast when a client chooses keys that collide. */
+    @Override
+    public int compareTo(RawDocument other) {
+        return Arrays.compare(bytes, offset, offset + size(), other.bytes, other.offset, other.offset + other.size());
     }
 
     /** Shortens a large document in a message. */

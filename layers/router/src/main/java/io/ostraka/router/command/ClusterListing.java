@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -83,26 +84,28 @@ final class ClusterListing {
                 : List.of(database);
         double chunkSize = shown.balancing ? chunkSize(operation) : 0;
         List<RawDocument> rows = new ArrayList<>();
-        for (String name : databases) {
-            Optional<DatabaseContents> contents = services.cache().contents(name, operation);
-            if (contents.isEmpty()) {
-                continue;
-            }
-            for (RawDocument row : listed.list(name, contents.get(), LIST, RawDocument.EMPTY, operation)) {
-                Namespace namespace = new Namespace(name, row.find("name").string());
-                Optional<BsonDocument> placed = Optional.ofNullable(tracked.get(namespace.toString()));
-                BsonDocument out = general(namespace, row.toBson(), placed);
-                if (shown.shards) {
-                    out.append("shards", shards(namespace, contents.get(), placed, operation));
+        try (ListingMemory memory = new ListingMemory()) {
+            for (String name : databases) {
+                Optional<DatabaseContents> contents = services.cache().contents(name, operation);
+                if (contents.isEmpty()) {
+                    continue;
                 }
-                if (shown.tracked) {
-                    out.append("tracked", BsonBoolean.valueOf(placed.isPresent()));
+                for (RawDocument row : listed.list(name, contents.get(), LIST, RawDocument.EMPTY, operation)) {
+                    Namespace namespace = new Namespace(name, row.find("name").string());
+                    Optional<BsonDocument> placed = Optional.ofNullable(tracked.get(namespace.toString()));
+                    BsonDocument out = general(namespace, row.toBson(), placed);
+                    if (shown.shards) {
+                        out.append("shards", shards(namespace, contents.get(), placed, operation));
+                    }
+                    if (shown.tracked) {
+                        out.append("tracked", BsonBoolean.valueOf(placed.isPresent()));
+                    }
+                    if (shown.balancing) {
+                        placed.filter(ClusterListing::isSharded)
+                                .ifPresent(found -> out.putAll(balancing(found, chunkSize)));
+                    }
+                    rows.add(memory.hold(RawDocument.of(out)));
                 }
-                if (shown.balancing) {
-                    placed.filter(ClusterListing::isSharded)
-                            .ifPresent(found -> out.putAll(balancing(found, chunkSize)));
-                }
-                rows.add(RawDocument.of(out));
             }
         }
         return rows;

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
@@ -61,9 +62,9 @@ final class ListedCollections {
         for (int attempt = 1; attempt <= StaleRetry.ATTEMPTS; attempt++) {
             Map<String, RawDocument> rows = new LinkedHashMap<>();
             boolean stale = false;
-            try {
+            try (ListingMemory memory = new ListingMemory()) {
                 for (ShardCursor cursor : openOnce(database, before, command, orTracked(filter, before), operation)) {
-                    cursor.forEach(operation, row -> rows.put(row.find("name").string(), row));
+                    cursor.forEach(operation, row -> rows.put(row.find("name").string(), memory.hold(row)));
                 }
                 if (SnapshotTime.of(operation).isPresent()) {
                     return List.copyOf(rows.values());

@@ -12,6 +12,7 @@ import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -130,8 +131,10 @@ final class OutsideDocuments {
     private static List<RawDocument> read(
             List<ShardCursor> cursors, BiFunction<ShardId, RawDocument, RawDocument> change, Operation operation) {
         List<RawDocument> rows = new ArrayList<>();
-        for (ShardCursor cursor : cursors) {
-            cursor.forEach(operation, row -> rows.add(change.apply(cursor.shard(), row)));
+        try (ListingMemory memory = new ListingMemory()) {
+            for (ShardCursor cursor : cursors) {
+                cursor.forEach(operation, row -> rows.add(memory.hold(change.apply(cursor.shard(), row))));
+            }
         }
         return rows;
     }

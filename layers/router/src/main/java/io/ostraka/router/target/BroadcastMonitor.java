@@ -1,6 +1,7 @@
 package io.ostraka.router.target;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.filter.Filter;
@@ -52,7 +53,7 @@ public final class BroadcastMonitor {
                     filter,
                     () -> target.whyBroadcast().orElseThrow()
                             + Targeter.suggestGlobalIndex(routing, filter)
-                                    .map(key -> ", or run createIndex(" + key.toJson()
+                                    .map(key -> ", or run createIndex(" + MessageJson.of(key)
                                             + ", {storageEngine: {ostraka: {global: true}}}). "
                                             + Targeter.GLOBAL_INDEX_COST)
                                     .orElse(""),

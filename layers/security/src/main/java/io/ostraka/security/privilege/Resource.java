@@ -60,7 +60,7 @@ public record Resource(Kind kind, String database, String collection) {
         }
         throw ErrorCode.BAD_VALUE.because(
                 "Invalid resource %s. Expected {db, collection}, {db, system_buckets}, {cluster: true} or {anyResource: true}.",
-                resource.toJson());
+                resource);
     }
 
     public BsonDocument toBson() {

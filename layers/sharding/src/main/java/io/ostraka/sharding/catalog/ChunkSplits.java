@@ -62,7 +62,7 @@ public final class ChunkSplits {
                     }
                     throw BAD_VALUE.because(
                             "Split points must be ascending and within one chunk; %s is outside the chunk from %s to %s",
-                            point.toJson(), old.min().toJson(), old.max().toJson());
+                            point, old.min(), old.max());
                 }
                 inside.add(point);
                 last = at;
@@ -129,19 +129,16 @@ public final class ChunkSplits {
             byte[] from = key.encodeBound(min);
             byte[] to = key.encodeBound(max);
             if (Arrays.compareUnsigned(from, to) >= 0) {
-                throw BAD_VALUE.because(
-                        "The lower bound %s must be below the upper bound %s", min.toJson(), max.toJson());
+                throw BAD_VALUE.because("The lower bound %s must be below the upper bound %s", min, max);
             }
             List<ChunkRow> old = placement.in(new KeyRange(from, to));
             if (!Arrays.equals(old.getFirst().range().min(), from)
                     || !Arrays.equals(old.getLast().range().max(), to)) {
-                throw BAD_VALUE.because(
-                        "%s and %s must be bounds of chunks of '%s'", min.toJson(), max.toJson(), namespace);
+                throw BAD_VALUE.because("%s and %s must be bounds of chunks of '%s'", min, max, namespace);
             }
             ShardId owner = old.getFirst().shard();
             if (old.stream().anyMatch(chunk -> !chunk.shard().equals(owner))) {
-                throw BAD_VALUE.because(
-                        "The chunks from %s to %s are not all on one shard", min.toJson(), max.toJson());
+                throw BAD_VALUE.because("The chunks from %s to %s are not all on one shard", min, max);
             }
             if (old.size() == 1) {
                 return old.getFirst();

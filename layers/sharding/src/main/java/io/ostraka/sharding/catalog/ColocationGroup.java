@@ -108,7 +108,7 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
             if (!translate(bound, key).equals(bound)) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "Zone bound %s of '%s' would divide a colocated value. Use MinKey after the first %d field(s).",
-                        bound.toJson(), namespace, fields);
+                        bound, namespace, fields);
             }
         }
     }

@@ -97,8 +97,7 @@ public final class MovePlans {
                     List<ChunkRow> rows = placement.in(range(key, min, max));
                     ShardId from = rows.getFirst().shard();
                     if (rows.stream().anyMatch(row -> !row.shard().equals(from))) {
-                        throw BAD_VALUE.because(
-                                "The range from %s to %s is not all on one shard", min.toJson(), max.toJson());
+                        throw BAD_VALUE.because("The range from %s to %s is not all on one shard", min, max);
                     }
                     if (from.equals(to)) {
                         return Optional.empty();
@@ -180,7 +179,7 @@ public final class MovePlans {
         byte[] from = key.encodeBound(min);
         byte[] to = key.encodeBound(max);
         if (Arrays.compareUnsigned(from, to) >= 0) {
-            throw BAD_VALUE.because("The lower bound %s must be below the upper bound %s", min.toJson(), max.toJson());
+            throw BAD_VALUE.because("The lower bound %s must be below the upper bound %s", min, max);
         }
         return new KeyRange(from, to);
     }

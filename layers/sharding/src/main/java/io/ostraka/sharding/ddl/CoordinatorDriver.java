@@ -258,7 +258,7 @@ public final class CoordinatorDriver implements AutoCloseable {
     public BsonDocument join(BsonDocument id, Deadline deadline) {
         Running found = running.get(id);
         if (found == null) {
-            throw ErrorCode.NO_SUCH_KEY.because("DDL operation %s is not running", id.toJson());
+            throw ErrorCode.NO_SUCH_KEY.because("DDL operation %s is not running", id);
         }
         return await(found.result(), deadline);
     }
@@ -368,7 +368,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             throw closed.isDone()
                     ? StepRunner.steppedDown()
                     : ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                            "DDL operation %s is unfinished. See the log of the config server primary.", id.toJson());
+                            "DDL operation %s is unfinished. See the log of the config server primary.", id);
         }
     }
 

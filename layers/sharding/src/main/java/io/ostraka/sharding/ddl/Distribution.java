@@ -180,8 +180,7 @@ public final class Distribution {
             if (shards.isEmpty()) {
                 throw CANNOT_CREATE_CHUNK_DISTRIBUTION.because(
                         "No shard is eligible for the range from %s to %s. Check the zones and shardDistribution.",
-                        bounds.get(ends.get(i)).toJson(),
-                        bounds.get(ends.get(i + 1)).toJson());
+                        bounds.get(ends.get(i)), bounds.get(ends.get(i + 1)));
             }
             int place = given.merge(home, 1, Integer::sum) - 1;
             parts.add(new ReshardPlan.Part(bounds.get(ends.get(i)), bounds.get(ends.get(i + 1)), shards.get((int)

@@ -137,8 +137,7 @@ sealed interface ShapeChange {
                         throw INDEX_NOT_FOUND.because("index not found with name [%s]", name);
                     });
             if (which.isDocument() && gone.isEmpty()) {
-                throw INDEX_NOT_FOUND.because(
-                        "can't find index with key: %s", which.asDocument().toJson());
+                throw INDEX_NOT_FOUND.because("can't find index with key: %s", which.asDocument());
             }
         }
 

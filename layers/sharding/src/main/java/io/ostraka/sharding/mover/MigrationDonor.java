@@ -243,8 +243,7 @@ final class MigrationDonor {
         Ownership ownership = planned(entry);
         if (!ownership.owned().covers(range)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "the donor does not own the whole range from %s to %s",
-                    plan.min().toJson(), plan.max().toJson());
+                    "the donor does not own the whole range from %s to %s", plan.min(), plan.max());
         }
         if (ownership.blocked().overlaps(range)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range is being changed by another operation");

@@ -241,6 +241,6 @@ final class RecipientOperation implements ReshardStream.Owner {
     static CommandException sameId(Namespace namespace, BsonValue id) {
         return DUPLICATE_KEY.because(
                 "Resharding '%s' would place two documents with the same _id on one shard: %s. Give one of them a different _id.",
-                namespace, new BsonDocument("_id", id).toJson());
+                namespace, new BsonDocument("_id", id));
     }
 }

@@ -121,10 +121,7 @@ public record SupportingIndex(
             collection.ifPresent(this::explainUnusableIndex);
             throw INVALID_OPTIONS.because(
                     "Please create an index that starts with the proposed shard key before sharding the collection: db.getSiblingDB(\"%s\").getCollection(\"%s\").createIndex(%s%s)",
-                    namespace.database(),
-                    namespace.collection(),
-                    key.pattern().toJson(),
-                    unique ? ", {unique: true}" : "");
+                    namespace.database(), namespace.collection(), key.pattern(), unique ? ", {unique: true}" : "");
         }
         collection.ifPresent(this::checkNoHiddenDuplicate);
         return Optional.of(definition(unique ? new BsonDocument("unique", BsonBoolean.TRUE) : new BsonDocument()));
@@ -167,7 +164,7 @@ public record SupportingIndex(
                 throw INVALID_OPTIONS.because(
                         "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with. A global index has no such limit: see the shardCollection option globalUniqueIndexes",
                         namespace,
-                        index.definition().keyPattern().toBson().toJson(),
+                        index.definition().keyPattern().toBson(),
                         key,
                         key.defaults().isEmpty() ? "" : " and the key must have no defaults");
             }

@@ -319,7 +319,7 @@ public final class ReplicaSetClient {
             if (selection.hasPassed()) {
                 throw FAILED_TO_SATISFY_READ_PREFERENCE.because(
                         "Could not find host matching read preference %s for set %s",
-                        preference.raw().toBson().toJson(), connectionString);
+                        preference.raw().toBson(), connectionString);
             }
             operation.sleep(RETRY_INTERVAL);
         }

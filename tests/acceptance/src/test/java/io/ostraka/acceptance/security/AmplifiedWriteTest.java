@@ -149,6 +149,21 @@ class AmplifiedWriteTest extends SmallServersFixture {
     }
 
     @Test
+    void concurrentListingsShareTheMemoryBudget() throws Exception {
+        for (int i = 0; i < 22; i++) {
+            run("{create: 'v" + i + "', viewOn: 'c', pipeline: [{$match: {a: '" + TEXT.repeat(15)
+                    + "'}}], $db: 'listed'}");
+        }
+        Callable<Integer> list = () -> code(send("{listCollections: 1, filter: {type: 'collection'}, $db: 'listed'}"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Integer> result : threads.invokeAll(Collections.nCopies(24, list))) {
+                assertThat(result.get()).isIn(0, EXCEEDED_MEMORY_LIMIT);
+            }
+        }
+        run("{dropDatabase: 1, $db: 'listed'}");
+    }
+
+    @Test
     void aLongNameIsNotCopiedForEachLevelBelowIt() throws IOException {
         String name = "x".repeat(4_000_000);
         String path = name + ".a".repeat(150);

@@ -6,6 +6,7 @@ import io.ostraka.command.request.catalog.ListCollectionsRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.ListedOptions;
@@ -45,7 +46,8 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
     public RawDocument run(ListCollectionsRequest request, Operation operation) {
         DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
         List<RawDocument> shown;
-        try (View view = reading.openForListing(operation, request.database())) {
+        try (View view = reading.openForListing(operation, request.database());
+                ListingMemory memory = new ListingMemory()) {
             List<ReadableCollection> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
             views.shown().values().stream()
                     .map(ShownCollection::entry)
@@ -55,6 +57,7 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                     .filter(entry -> !entry.namespace().equals(Catalog.SET_CONFIG))
                     .map(entry ->
                             shown(entry, request.nameOnly() && request.filter().isEmpty()))
+                    .map(memory::hold)
                     .toList();
         }
         shown = operation.client().permit().visible(shown).stream()

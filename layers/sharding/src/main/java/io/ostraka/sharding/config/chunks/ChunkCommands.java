@@ -179,8 +179,7 @@ public final class ChunkCommands {
                     .orElseThrow(() -> collection.isUnsplittable()
                             ? notSharded(namespace)
                             : withoutKey.because(
-                                    "find %s must have all fields of the shard key %s",
-                                    target.find.get().toJson(), key));
+                                    "find %s must have all fields of the shard key %s", target.find.get(), key));
             return holding(namespace, at);
         }
         byte[] min = key.encodeBound(target.bounds.get(0));
@@ -190,11 +189,7 @@ public final class ChunkCommands {
             throw (withoutKey == CLEAR_JUMBO_FIND_WITHOUT_KEY ? CLEAR_JUMBO_NO_SUCH_CHUNK : BAD_VALUE)
                     .because(
                             "'%s' has no chunk with bounds %s and %s; the chunk at that position spans %s to %s",
-                            namespace,
-                            target.bounds.get(0).toJson(),
-                            target.bounds.get(1).toJson(),
-                            row.min().toJson(),
-                            row.max().toJson());
+                            namespace, target.bounds.get(0), target.bounds.get(1), row.min(), row.max());
         }
         return row;
     }
@@ -228,8 +223,7 @@ public final class ChunkCommands {
             if (Arrays.equals(at, key.highest())
                     || Arrays.equals(holding(request.namespace, at).range().min(), at)) {
                 throw CANNOT_SPLIT.because(
-                        "new split key %s is a boundary of a chunk of '%s' already",
-                        middle.toJson(), request.namespace);
+                        "new split key %s is a boundary of a chunk of '%s' already", middle, request.namespace);
             }
             services.splits().split(request.namespace, Optional.empty(), List.of(middle));
             ColocationGroup.of(services.catalog(), request.namespace)
@@ -245,7 +239,7 @@ public final class ChunkCommands {
         if (points.isEmpty()) {
             throw CANNOT_SPLIT.because(
                     "the chunk from %s to %s of '%s' cannot be split: it holds fewer than two key values",
-                    row.min().toJson(), row.max().toJson(), request.namespace);
+                    row.min(), row.max(), request.namespace);
         }
         services.splits()
                 .split(
@@ -260,12 +254,12 @@ public final class ChunkCommands {
         BsonDocument bound = new BsonDocument();
         for (String field : key.fields()) {
             if (!given.containsKey(field)) {
-                throw BAD_VALUE.because("%s must have all fields of the shard key %s", given.toJson(), key);
+                throw BAD_VALUE.because("%s must have all fields of the shard key %s", given, key);
             }
             bound.put(field, given.get(field));
         }
         if (bound.size() != given.size()) {
-            throw BAD_VALUE.because("%s has fields that are not in the shard key %s", given.toJson(), key);
+            throw BAD_VALUE.because("%s has fields that are not in the shard key %s", given, key);
         }
         return key.completeBound(bound);
     }

@@ -76,7 +76,7 @@ public final class Colocation {
         if (Arrays.compareUnsigned(key.encodeBound(low), key.encodeBound(high)) >= 0) {
             throw ErrorCode.BAD_VALUE.because(
                     "The range from %s to %s is inside one colocated value of '%s', which moves only as a whole",
-                    min.toJson(), max.toJson(), namespace);
+                    min, max, namespace);
         }
         moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
         align(namespace, waitForDelete, operation);

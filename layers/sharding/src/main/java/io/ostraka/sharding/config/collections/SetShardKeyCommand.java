@@ -97,7 +97,7 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
         if (!row.key().defaults().isEmpty()) {
             throw INVALID_OPTIONS.because(
                     "The shard key of '%s' already has the defaults %s, which cannot be changed",
-                    request.namespace, row.key().defaults().toJson());
+                    request.namespace, row.key().defaults());
         }
         if (row.unique()) {
             throw INVALID_OPTIONS.because(

@@ -467,8 +467,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             fromHashed |= key.isHashed(i);
             if (fromHashed && home.min().get(field).getBsonType() != BsonType.MIN_KEY) {
                 throw INVALID_OPTIONS.because(
-                        "presplitHashedZones needs ranges that begin at MinKey in '%s', unlike %s",
-                        field, home.min().toJson());
+                        "presplitHashedZones needs ranges that begin at MinKey in '%s', unlike %s", field, home.min());
             }
             ends |= !fromHashed && !home.min().get(field).equals(home.max().get(field));
         }
@@ -476,7 +475,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             throw INVALID_OPTIONS.because(
                     "presplitHashedZones requires a field before the hashed field to differ between the zone "
                             + "bounds %s and %s",
-                    home.min().toJson(), home.max().toJson());
+                    home.min(), home.max());
         }
     }
 

@@ -151,8 +151,8 @@ public final class ReshardChunks {
                     throw RANGE_OVERLAP_CONFLICT.because(
                             "The range of zone '%s' from %s to %s overlaps that of zone '%s'",
                             zones.get(i).getString("tag").getValue(),
-                            zones.get(i).getDocument("min").toJson(),
-                            zones.get(i).getDocument("max").toJson(),
+                            zones.get(i).getDocument("min"),
+                            zones.get(i).getDocument("max"),
                             other.getString("tag").getValue());
                 }
             }
@@ -194,8 +194,7 @@ public final class ReshardChunks {
                 if (given.stream().anyMatch(range::overlaps)) {
                     throw RANGE_OVERLAP_CONFLICT.because(
                             "shardDistribution assigns the range from %s to %s to two shards",
-                            shard.getDocument("min").toJson(),
-                            shard.getDocument("max").toJson());
+                            shard.getDocument("min"), shard.getDocument("max"));
                 }
                 given.add(range);
                 homes.add(new Distribution.Home(

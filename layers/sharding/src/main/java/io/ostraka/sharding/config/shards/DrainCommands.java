@@ -135,7 +135,7 @@ public final class DrainCommands {
         if (!left.isNothing()) {
             throw ILLEGAL_OPERATION.because(
                     "Shard '%s' still has %s. Wait until shardDrainingStatus reports that draining is complete.",
-                    id, left.remaining().toJson());
+                    id, left.remaining());
         }
     }
 

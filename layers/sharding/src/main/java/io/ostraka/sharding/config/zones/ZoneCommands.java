@@ -163,10 +163,10 @@ public final class ZoneCommands {
         BsonDocument min = key.map(known -> complete(known, request.min)).orElse(request.min);
         BsonDocument max = key.map(known -> complete(known, request.max)).orElse(request.max);
         if (!new ArrayList<>(min.keySet()).equals(new ArrayList<>(max.keySet())) || min.isEmpty()) {
-            throw BAD_VALUE.because("min %s and max %s must have the same fields", min.toJson(), max.toJson());
+            throw BAD_VALUE.because("min %s and max %s must have the same fields", min, max);
         }
         if (ValueOrder.ORDER.compare(min, max) >= 0) {
-            throw FAILED_TO_PARSE.because("min %s must be below max %s", min.toJson(), max.toJson());
+            throw FAILED_TO_PARSE.because("min %s must be below max %s", min, max);
         }
         return new Bounds(key, min, max);
     }
@@ -228,8 +228,7 @@ public final class ZoneCommands {
             int place = key.fields().indexOf(field);
             if (place >= 0 && key.isHashed(place) && !HASHES.contains(value.getBsonType())) {
                 throw INVALID_OPTIONS.because(
-                        "Field '%s' is hashed: its bound must be a NumberLong, MinKey or MaxKey, not %s",
-                        field, bound.toJson());
+                        "Field '%s' is hashed: its bound must be a NumberLong, MinKey or MaxKey, not %s", field, bound);
             }
         });
         try {
@@ -247,10 +246,10 @@ public final class ZoneCommands {
             if (overlap(bounds, row)) {
                 throw RANGE_OVERLAP_CONFLICT.because(
                         "The range from %s to %s overlaps the range from %s to %s of zone '%s'",
-                        bounds.min.toJson(),
-                        bounds.max.toJson(),
-                        row.getDocument("min").toJson(),
-                        row.getDocument("max").toJson(),
+                        bounds.min,
+                        bounds.max,
+                        row.getDocument("min"),
+                        row.getDocument("max"),
                         row.getString("tag").getValue());
             }
         }

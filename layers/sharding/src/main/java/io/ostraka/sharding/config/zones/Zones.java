@@ -62,8 +62,7 @@ public final class Zones {
         byte[] max = key.encodeBound(key.completeBound(row.getDocument("max")));
         if (Arrays.compareUnsigned(min, max) >= 0) {
             throw FAILED_TO_PARSE.because(
-                    "min %s must be below max %s",
-                    row.getDocument("min").toJson(), row.getDocument("max").toJson());
+                    "min %s must be below max %s", row.getDocument("min"), row.getDocument("max"));
         }
         return new KeyRange(min, max);
     }
