@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
@@ -101,7 +102,7 @@ public final class Authenticator {
                         20_000_301,
                         "Authentication from {remote} failed for {login}: {reason}",
                         operation.client().remote(),
-                        attempt.describe().toJson(),
+                        MessageJson.of(attempt.describe()),
                         String.valueOf(error.getMessage()));
                 if (error.code() != ErrorCode.AUTHENTICATION_FAILED) {
                     throw error;

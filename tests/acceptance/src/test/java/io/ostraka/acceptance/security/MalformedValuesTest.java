@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.bson.Document;
+import org.bson.types.Decimal128;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -101,6 +103,26 @@ class MalformedValuesTest {
                 RawDocument.of(insert.replace("~~~", "\u00ff\u00fe\u00ff").getBytes(ISO_8859_1)));
         assertThat(reply.toBson().getArray("writeErrors").getFirst().asDocument())
                 .containsEntry("code", new BsonInt32(53));
+    }
+
+    @Test
+    void aCollectionStaysWritableIfItsIndexIsTooDeepToShard() {
+        String filter = "{a: {$eq: " + "{a: ".repeat(177) + "1" + "}".repeat(179);
+        run(
+                "{createIndexes: 'c'}",
+                "indexes",
+                BsonArray.parse("[{key: {b: 1}, name: 'b', partialFilterExpression: " + filter + "}]"));
+        assertThat(admin.refusal("{shardCollection: 'malformed.c', key: {_id: 1}}"))
+                .isEqualTo(15);
+        assertThat(run("{insert: 'c'}", "documents", BsonArray.parse("[{}]"))).containsEntry("n", new BsonInt32(1));
+    }
+
+    @Test
+    void aDecimalWithTooManyDigitsIsIndexedAsZero() {
+        BsonValue decimal = new BsonDecimal128(Decimal128.fromIEEE754BIDEncoding(0x303BFFFFFFFFFFFFL, -1L));
+        run("{insert: 'c'}", "documents", new BsonArray(List.of(new BsonDocument("_id", decimal))));
+        assertThat(found(run("{find: 'c'}", "filter", BsonDocument.parse("{_id: 0}"))))
+                .hasSize(1);
     }
 
     @Test
