@@ -143,7 +143,7 @@ class AmplifiedWriteTest extends SmallServersFixture {
     void aBulkWriteLimitsItsUpsertedIds() throws IOException {
         String pair =
                 "{update: 0, filter: {k: 1}, updateMods: [{$set: {_id: '$$v'}}], upsert: true}, {delete: 0, filter: {k: 1}},";
-        assertThat(code(send("{bulkWrite: 1, nsInfo: [{ns: 'd.ids'}], let: {v: '" + TEXT.repeat(5) + "'}, ops: ["
+        assertThat(code(send("{bulkWrite: 1, nsInfo: [{ns: 'd.bulkIds'}], let: {v: '" + TEXT.repeat(5) + "'}, ops: ["
                         + pair.repeat(600) + "], $db: 'admin'}")))
                 .isEqualTo(10334);
     }
