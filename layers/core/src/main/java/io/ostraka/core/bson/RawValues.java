@@ -54,6 +54,15 @@ public final class RawValues {
         return MalformedString.decode(field.array(), field.nameOffset(), field.nameLength()) instanceof MalformedString;
     }
 
+    /** Whether a value contains a string that is not valid UTF-8. */
+    public static boolean hasInvalidText(BsonValue value) {
+        return switch (value) {
+            case BsonArray array -> array.stream().anyMatch(RawValues::hasInvalidText);
+            case BsonDocument document -> document.values().stream().anyMatch(RawValues::hasInvalidText);
+            default -> value instanceof MalformedString;
+        };
+    }
+
     /** Returns a copy in which strings have U+FFFD for invalid UTF-8. */
     public static BsonValue withValidText(BsonValue value) {
         return switch (value) {

@@ -272,17 +272,21 @@ public final class ShardKey {
      * @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where an array is at or above a field
      */
     public byte[] keyOf(RawDocument document) {
-        return keyOf(document, /* stored= */ false);
+        return keyOf(document, /* stored= */ false, placesByBytes());
     }
 
-    /** From {@link HashVersion#V3}, uses the stored bytes as the index does. Earlier keys must keep their documents in place. */
-    private byte[] keyOf(RawDocument document, boolean stored) {
+    /** Whether documents are placed by their stored bytes. Earlier keys replace invalid UTF-8, and must keep their documents in place. */
+    public boolean placesByBytes() {
+        return hashVersion == HashVersion.V3;
+    }
+
+    private byte[] keyOf(RawDocument document, boolean stored, boolean byBytes) {
         KeyStringBuilder key = KeyString.builder();
         for (Field field : fields) {
             RawCursor value = cursorAt(document, field, stored);
             if (value == null) {
                 key.add(hash(field, field.absent), false);
-            } else if (hashVersion != HashVersion.V3) {
+            } else if (!byBytes) {
                 key.add(hash(field, value.value()), false);
             } else if (field.hashed) {
                 key.addLong(HashedValue.of(value, hashVersion), false);
@@ -294,26 +298,26 @@ public final class ShardKey {
     }
 
     private long hash(RawCursor value) {
-        return hashVersion == HashVersion.V3
+        return placesByBytes()
                 ? HashedValue.of(value, hashVersion)
                 : HashedValue.of(RawValues.withValidText(value.value()), hashVersion);
     }
 
-    /** Rejects a value that a key from before {@link HashVersion#V3} places where its index does not list it. */
-    public void checkIndexable(RawDocument document) {
+    /** Returns the position of a document in the shard key index, if it differs from {@link #keyOfStored}. */
+    public Optional<byte[]> divergentIndexKey(RawDocument document) {
+        if (placesByBytes()) {
+            return Optional.empty();
+        }
         for (Field field : fields) {
-            RawCursor value = field.hashed && hashVersion != HashVersion.V3
-                    ? cursorAt(document, field, /* stored= */ true)
-                    : null;
+            RawCursor value = cursorAt(document, field, /* stored= */ true);
             if (value != null
                     && !value.isNumber()
                     && value.type() != BsonType.OBJECT_ID
                     && ValueOrder.compare(value, RawCursor.of(RawValues.withValidText(value.value()))) != 0) {
-                throw BAD_VALUE.because(
-                        "Hashed shard key field '%s' contains invalid UTF-8 or unsorted regular expression options. Correct the value, or reshard the collection to another key in data format 6.",
-                        field.name);
+                return Optional.of(keyOf(document, /* stored= */ true, /* byBytes= */ true));
             }
         }
+        return Optional.empty();
     }
 
     /** The key's values in a document, hashed where the field is: what a chunk's bounds are made of. */
@@ -327,7 +331,7 @@ public final class ShardKey {
      * prevents migrations.
      */
     public byte[] keyOfStored(RawDocument document) {
-        return keyOf(document, /* stored= */ true);
+        return keyOf(document, /* stored= */ true, placesByBytes());
     }
 
     /** The values of {@link #keyOfStored} as a bound. */
@@ -345,7 +349,7 @@ public final class ShardKey {
     }
 
     private BsonValue hash(Field field, BsonValue value) {
-        BsonValue placed = hashVersion == HashVersion.V3 ? value : RawValues.withValidText(value);
+        BsonValue placed = placesByBytes() ? value : RawValues.withValidText(value);
         return field.hashed ? new BsonInt64(HashedValue.of(placed, hashVersion)) : placed;
     }
 

@@ -24,6 +24,7 @@ public final class PreparedLocks {
     private final Map<RawDocument, Held> bySession = new ConcurrentHashMap<>();
     private final Map<Integer, Long> highestRecords = new HashMap<>();
     private final int highestIdent;
+    private final CompletableFuture<Void> inheritedDecided;
 
     /** Reacquires the locks of transactions that earlier primaries prepared, before any other write can run. */
     public PreparedLocks(LockTables tables, View view) {
@@ -37,6 +38,8 @@ public final class PreparedLocks {
             add(transaction.id().lsid(), transaction.id().number(), locks);
         }
         highestIdent = highest;
+        inheritedDecided = CompletableFuture.allOf(
+                bySession.values().stream().map(Held::decided).toArray(CompletableFuture<?>[]::new));
         tables.leadership().whenOver(this::over);
     }
 
@@ -52,6 +55,11 @@ public final class PreparedLocks {
     /** The highest record ID that an inherited prepared transaction writes in a collection, or 0. */
     public long highestRecord(int collection) {
         return highestRecords.getOrDefault(collection, 0L);
+    }
+
+    /** Whether a transaction that an earlier primary prepared is still undecided. */
+    public boolean hasInherited() {
+        return !inheritedDecided.isDone();
     }
 
     /** Returns a session's prepared transaction if it has this number. */

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class ChangeList {
     private Optional<OplogRow.Statement> statement = Optional.empty();
     private boolean replaces;
     private RawDocument operators = RawDocument.EMPTY;
+    private Consumer<CollectionEntry> onDivergentKey = _ -> {};
     private Runnable whenRefused = () -> {};
     private Runnable whenApplied = () -> {};
     private long bytes;
@@ -185,6 +187,12 @@ public final class ChangeList {
     /** Rows that follow are of this statement. */
     public void under(Optional<OplogRow.Statement> of) {
         statement = of;
+    }
+
+    /** Sets the listener for documents that {@link DivergentKeys} tracks. */
+    ChangeList onDivergentKey(Consumer<CollectionEntry> listener) {
+        onDivergentKey = listener;
+        return this;
     }
 
     /** What to do when the proposal was never appended. */
@@ -560,6 +568,12 @@ public final class ChangeList {
     }
 
     private int put(CollectionEntry collection, RecordId id, RawDocument document) {
+        if (collection
+                .ownership()
+                .flatMap(owned -> owned.key().divergentIndexKey(document))
+                .isPresent()) {
+            onDivergentKey.accept(collection);
+        }
         changes.add(new Change.PutRecord(collection.ident(), id, document));
         bytes += document.size() + 16;
         return changes.size() - 1;

@@ -78,7 +78,6 @@ public enum DocumentOwnership {
     public static Optional<byte[]> shardKey(CollectionEntry collection, RawDocument document) {
         return collection.ownership().map(ownership -> {
             byte[] key = ownership.key().keyOf(document);
-            ownership.key().checkIndexable(document);
             ownership.retainedKey().ifPresent(retained -> checkFits(collection, retained, document));
             return key;
         });

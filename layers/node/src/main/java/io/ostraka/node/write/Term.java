@@ -26,6 +26,7 @@ public final class Term {
     private final PartIndexCache partIndexes = new PartIndexCache();
     private final WaitingEdits waiting = new WaitingEdits();
     private final UnsortedSeries unsortedSeries = new UnsortedSeries();
+    private final DivergentKeys divergentKeys = new DivergentKeys();
     private final AtomicLong lastMany = new AtomicLong();
 
     Term(Leadership leadership, Views views) {
@@ -78,6 +79,10 @@ public final class Term {
 
     public PartIndexCache partIndexes() {
         return partIndexes;
+    }
+
+    public DivergentKeys divergentKeys() {
+        return divergentKeys;
     }
 
     public UnsortedSeries unsortedSeries() {

@@ -110,7 +110,8 @@ public record WriteParts(
     }
 
     public ChangeList changes() {
-        return new ChangeList(clock.wallMillis(), unseen, format.getAsInt());
+        return new ChangeList(clock.wallMillis(), unseen, format.getAsInt())
+                .onDivergentKey(collection -> terms.current().divergentKeys().markFound(collection));
     }
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */

@@ -1,6 +1,7 @@
 package io.ostraka.router.target;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.path.FieldPath;
@@ -122,6 +123,11 @@ public final class Targeter {
         List<IndexField> fields = fields(key);
         IndexBounds bounds = IndexBounds.of(fields, filter, 0, RANGES_MAX);
         for (int i = 0; i < fields.size(); i++) {
+            if (!key.placesByBytes()
+                    && hasInvalidText(
+                            FilterBounds.of(filter, fields.get(i).path(), true).intervals())) {
+                bounds = bounds.with(i, Intervals.ALL, RANGES_MAX);
+            }
             BsonValue missing = key.defaults().get(key.fields().get(i));
             if (missing != null) {
                 Intervals asked =
@@ -135,6 +141,13 @@ public final class Targeter {
             }
         }
         return bounds;
+    }
+
+    /** A key that does not place by bytes stores such a value where its bounds do not lead. */
+    private static boolean hasInvalidText(Intervals values) {
+        return values.list().stream()
+                .anyMatch(interval ->
+                        RawValues.hasInvalidText(interval.low()) || RawValues.hasInvalidText(interval.high()));
     }
 
     private static Target everywhere(RoutingTable table, String why) {

@@ -14,6 +14,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.lock.LockSet;
@@ -271,6 +272,7 @@ final class MigrationDonor {
     private Optional<String> copyUntilDrained() {
         int attempts = 0;
         try {
+            checkDivergentKeys();
             var _ = startRecipient();
             steps.at(MoveSteps.Step.CLONE);
             while (true) {
@@ -315,6 +317,19 @@ final class MigrationDonor {
                 return Optional.of(e.getMessage());
             }
             throw e;
+        }
+    }
+
+    private void checkDivergentKeys() {
+        DivergentKeyCheck check = new DivergentKeyCheck(parts, plan, range);
+        CollectionEntry entry = collection();
+        ShardKey key = planned(entry).key();
+        if (check.needsScan(entry, key)) {
+            check.scan(entry, key, () -> {
+                awaitPull(() -> true, 0);
+                parts.duty().get().checkAlive();
+                var _ = planned(collection());
+            });
         }
     }
 
@@ -467,10 +482,13 @@ final class MigrationDonor {
     }
 
     private int ident() {
+        return collection().ident();
+    }
+
+    private CollectionEntry collection() {
         return parts.views()
                 .catalog()
                 .find(plan.uuid())
-                .map(CollectionEntry::ident)
                 .orElseThrow(
                         () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
     }

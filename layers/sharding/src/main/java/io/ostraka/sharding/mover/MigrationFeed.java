@@ -169,6 +169,8 @@ final class MigrationFeed extends CopyFeed {
             return;
         }
         Optional<RawDocument> written = row.after();
+        written.ifPresent(
+                document -> new DivergentKeyCheck(parts, donation.plan(), range).check(collection, key, document));
         Optional<byte[]> is = written.map(key::keyOfStored);
         boolean isIn = is.map(range::contains).orElse(false);
         // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.

@@ -8,6 +8,8 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
@@ -19,8 +21,10 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
+import org.bson.RawBsonDocument;
 import org.bson.types.MaxKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,6 +131,47 @@ class StoredDataTest {
                                 .map(event -> event.getFullDocument().getInteger("n"))
                                 .toList())
                         .containsExactlyInAnyOrderElementsOf(all);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMigrationNeverLosesInvalidTextUnderAnEarlierShardKey(boolean hashed) throws IOException {
+        unzip("format5-members1.zip");
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
+        List<RawBsonDocument> invalid = IntStream.range(0, 20)
+                .mapToObj(i -> new BsonDocument("k", RawValues.string(new byte[] {(byte) 0x80, (byte) ('a' + i)})))
+                .map(document -> new RawBsonDocument(RawDocument.of(document).toByteArray()))
+                .toList();
+        Document move = new Document("moveRange", "d.c")
+                .append("min", new Document("k", hashed ? 0L : "é"))
+                .append("max", new Document("k", new MaxKey()));
+        // The first primary learns of the documents from their inserts, and the second from its scan.
+        for (int run = 1; run <= 2; run++) {
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                Admin admin = new Admin(client);
+                var collection = client.getDatabase("d").getCollection("c", RawBsonDocument.class);
+                if (run == 1) {
+                    admin.run("{balancerStop: 1}");
+                    admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+                    Document key = new Document("k", hashed ? "hashed" : 1);
+                    collection.insertOne(RawBsonDocument.parse("{k: 'valid'}"));
+                    collection.createIndex(key);
+                    admin.run(new Document("shardCollection", "d.c").append("key", key));
+                    for (String shard : List.of("shard1", "shard0", "shard1")) {
+                        admin.run(move.append("toShard", shard));
+                    }
+                    collection.insertMany(invalid);
+                }
+                assertThat(admin.refusal(move.append("toShard", "shard0"))).isEqualTo(96);
+                invalid.forEach(filter -> assertThat(collection.find(filter)).hasSize(1));
+                if (run == 2) {
+                    assertThat(collection.deleteMany(Filters.ne("k", "valid")).getDeletedCount())
+                            .isEqualTo(invalid.size());
+                    admin.run(move);
+                }
             }
         }
     }
