@@ -1,7 +1,6 @@
 package io.ostraka.core.bson;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -25,9 +24,6 @@ import org.bson.types.Decimal128;
 public final class ValueOrder implements Comparator<BsonValue> {
     /** The one instance. */
     public static final ValueOrder ORDER = new ValueOrder();
-
-    /** IEEE 754 reads a coefficient of more than 34 digits as zero. */
-    private static final BigInteger DECIMAL_COEFFICIENT_LIMIT = BigInteger.TEN.pow(34);
 
     private ValueOrder() {}
 
@@ -251,13 +247,13 @@ public final class ValueOrder implements Comparator<BsonValue> {
         return new Exact(2, exactValue(value));
     }
 
-    /** The value of a finite Decimal128 with its scale; that of -0 is 0. */
+    /**
+     * The value of a finite Decimal128 with its scale; that of -0 is 0. IEEE 754 reads a coefficient of 35 digits as zero, but
+     * stored index keys and placement depend on its face value.
+     */
     public static BigDecimal exactValue(Decimal128 value) {
         BigDecimal magnitude = Decimal128.fromIEEE754BIDEncoding(value.getHigh() & Long.MAX_VALUE, value.getLow())
                 .bigDecimalValue();
-        if (magnitude.unscaledValue().compareTo(DECIMAL_COEFFICIENT_LIMIT) >= 0) {
-            return BigDecimal.valueOf(0, magnitude.scale());
-        }
         return value.isNegative() ? magnitude.negate() : magnitude;
     }
 

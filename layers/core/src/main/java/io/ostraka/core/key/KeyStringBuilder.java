@@ -288,8 +288,9 @@ public final class KeyStringBuilder {
         put(exact == null ? 0 : 1);
         if (exact != null) {
             putBigEndian(exact.precision() - exact.scale() + KeyCode.EXPONENT_BIAS, 2);
+            // Truncates the 35th digit of a non-canonical decimal.
             BigInteger digits =
-                    exact.unscaledValue().multiply(BigInteger.TEN.pow(KeyCode.DECIMAL_DIGITS - exact.precision()));
+                    new BigDecimal(exact.unscaledValue(), exact.precision() - KeyCode.DECIMAL_DIGITS).toBigInteger();
             byte[] big = digits.toByteArray();
             for (int i = big.length; i < 15; i++) {
                 put(0);

@@ -327,11 +327,12 @@ final class KeyStringReader {
                             ? Decimal128.NaN
                             : special < 0 ? Decimal128.NEGATIVE_INFINITY : Decimal128.POSITIVE_INFINITY);
         }
-        BigDecimal scaled = value.signum() == 0 ? new BigDecimal(BigInteger.ZERO, -exponent) : value;
-        Decimal128 decimal = new Decimal128(scaled.setScale(-exponent, RoundingMode.UNNECESSARY));
-        return new BsonDecimal128(
-                negativeZero
-                        ? Decimal128.fromIEEE754BIDEncoding(decimal.getHigh() | Long.MIN_VALUE, decimal.getLow())
-                        : decimal);
+        // Decimal128's constructor rejects a non-canonical coefficient.
+        BigInteger coefficient =
+                value.abs().setScale(-exponent, RoundingMode.UNNECESSARY).unscaledValue();
+        long sign = negativeZero || value.signum() < 0 ? Long.MIN_VALUE : 0;
+        long exponentBits = new Decimal128(BigDecimal.valueOf(0, -exponent)).getHigh();
+        return new BsonDecimal128(Decimal128.fromIEEE754BIDEncoding(
+                sign | exponentBits | coefficient.shiftRight(Long.SIZE).longValue(), coefficient.longValue()));
     }
 }

@@ -118,10 +118,10 @@ class MalformedValuesTest {
     }
 
     @Test
-    void aDecimalWithTooManyDigitsIsIndexedAsZero() {
+    void aDecimalWithTooManyDigitsIsIndexed() {
         BsonValue decimal = new BsonDecimal128(Decimal128.fromIEEE754BIDEncoding(0x303BFFFFFFFFFFFFL, -1L));
         run("{insert: 'c'}", "documents", new BsonArray(List.of(new BsonDocument("_id", decimal))));
-        assertThat(found(run("{find: 'c'}", "filter", BsonDocument.parse("{_id: 0}"))))
+        assertThat(found(run("{find: 'c'}", "filter", new BsonDocument("_id", decimal))))
                 .hasSize(1);
     }
 
