@@ -101,6 +101,7 @@ final class ClusterRole {
                 member.settings().clock(),
                 none)));
         rejoinCheck = unstarted::checkRejoin;
+        member.set().format().checkUpgradeWith(unstarted::checkFormatUpgrade);
         commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",

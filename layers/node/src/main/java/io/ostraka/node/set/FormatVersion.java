@@ -6,6 +6,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.StoredFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +28,8 @@ public final class FormatVersion {
     /** The version when it was last read. Maintenance reads it once a second. */
     private volatile int known = DataFormat.FIRST;
 
+    private volatile Consumer<Operation> upgradeCheck = _ -> {};
+
     FormatVersion(ReplicaSet set) {
         this.set = set;
     }
@@ -45,9 +48,15 @@ public final class FormatVersion {
         return known;
     }
 
+    /** Sets a further condition for {@link #upgrade}. The check throws to reject it. */
+    public void checkUpgradeWith(Consumer<Operation> check) {
+        upgradeCheck = check;
+    }
+
     /** Enables the newest format. Fails with IncompatibleServerVersion unless every member confirms support for it. */
     public void upgrade(Operation operation) {
         if (current() < DataFormat.LATEST) {
+            upgradeCheck.accept(operation);
             set.changes().change(() -> {
                 Support support = support(operation);
                 if (support.limitedBy().isPresent()) {

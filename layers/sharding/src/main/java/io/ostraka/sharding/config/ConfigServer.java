@@ -198,6 +198,14 @@ public final class ConfigServer implements AutoCloseable {
                 operation);
     }
 
+    /** Throws unless every shard supports the newest data format. */
+    public void checkFormatUpgrade(Operation operation) {
+        ShardFormatCheck.run(
+                new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()),
+                parts.client(),
+                operation);
+    }
+
     /** Takes over: goes on with what another leader left, and starts the balancer. */
     public static ConfigServer start(Parts parts) {
         ConfigServer server = new ConfigServer(parts);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpgradeTest {
     private static final String RELEASE = "88e548c";
 
+    private static final String FORMAT_5_RELEASE = "d319adfd";
     private static final int MEMBERS = TestSize.of(1, 3);
 
     @TempDir
@@ -138,6 +139,23 @@ class RollingUpgradeTest {
             client.getDatabase("old").getCollection("c").insertOne(document);
             Awaiting.await(() -> hash(0).equals(hash(1)));
             assertThat(stale.find()).containsExactly(document);
+        }
+    }
+
+    @Test
+    void theConfigServersKeepTheirFormatWhileAShardIsOld() throws Exception {
+        release = Release.compile(FORMAT_5_RELEASE, root.resolve("release"));
+        IntStream.of(3, 4).forEach(node -> start(node, false));
+        initiate("b", 3);
+        initiate("config", 4);
+        assertThat(processes.get(4).stop()).isZero();
+        IntStream.of(4, 5).forEach(node -> start(node, true));
+        try (MongoClient client = direct(5)) {
+            Admin admin = new Admin(client);
+            admin.run(new Document("addShard", "b/" + host(3)));
+            assertThat(admin.refusal("{setFeatureCompatibilityVersion: '8.0', confirm: true}"))
+                    .isEqualTo(188);
+            admin.run("{shardCollection: 'old.c', key: {k: 1}}");
         }
     }
 
