@@ -8,9 +8,7 @@ import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -157,12 +155,22 @@ public final class StoreFiles {
                 .toList();
     }
 
-    /** Returns the size that the manifest records for each of the {@link #tables}. */
-    public Map<Path, Long> tableSizes() {
-        Map<Path, Long> sizes = new LinkedHashMap<>();
-        engine.withStore("list the table files", store -> store.database().getLiveFilesMetaData())
-                .forEach(table -> sizes.put(directory().resolve(table.fileName().substring(1)), table.size()));
-        return sizes;
+    /**
+     * Throws if a table of the store or its checkpoint is damaged. A table that was overwritten by another has valid
+     * checksums, so the size is checked too while the store uses a table of that name.
+     */
+    public void verifyTable(Path file) throws IOException {
+        TableFiles.verifyUnmapped(file);
+        String name = "/" + file.getFileName();
+        // A resync reuses file names, so it must not replace the store between reading the two sizes.
+        boolean replaced = engine.withStore(
+                "verify a table file",
+                store -> store.database().getLiveFilesMetaData().stream()
+                        .anyMatch(table -> table.fileName().equals(name)
+                                && table.size() != file.toFile().length()));
+        if (replaced) {
+            throw new IOException("its size differs from the size in the manifest");
+        }
     }
 
     /** Lists {@code CURRENT} and the manifest, which the store reads only when it opens. */

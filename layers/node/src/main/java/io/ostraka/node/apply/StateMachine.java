@@ -301,7 +301,7 @@ public final class StateMachine implements ReplicatedState {
     @Override
     public void verifySaved(Path file) throws IOException {
         if (TableFiles.isTable(file.toString())) {
-            TableFiles.verifyUnmapped(file);
+            engine.files().verifyTable(file);
         } else {
             TableFiles.verifyManifest(Objects.requireNonNull(file.getParent()));
         }

@@ -6,7 +6,6 @@ import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.RaftFiles;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.StoreFiles;
-import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +104,7 @@ public final class Scrubber {
 
     private void startPass() throws IOException {
         List<Target> targets = new ArrayList<>();
-        files.tableSizes().forEach((table, size) -> targets.add(new Target(table, file -> verifyTable(file, size))));
+        files.tables().forEach(table -> targets.add(new Target(table, files::verifyTable)));
         files.metadata().forEach(file -> targets.add(new Target(file, files::verifyMetadata)));
         Optional<RaftFiles> log = raft.get().map(RaftGroup::files);
         if (log.isPresent()) {
@@ -121,14 +120,6 @@ public final class Scrubber {
         Collections.rotate(targets, (int) clock.wallMillis());
         remaining.addAll(targets);
         passBytes = 0;
-    }
-
-    /** Another table that was copied over this one has valid checksums. */
-    private static void verifyTable(Path table, long size) throws IOException {
-        TableFiles.verifyUnmapped(table);
-        if (Files.size(table) != size) {
-            throw new IOException("the manifest records a size of " + size + " bytes");
-        }
     }
 
     private List<Path> missingRaftFiles() throws IOException {
