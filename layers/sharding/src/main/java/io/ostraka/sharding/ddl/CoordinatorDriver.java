@@ -425,44 +425,15 @@ public final class CoordinatorDriver implements AutoCloseable {
             if (first instanceof Event.Started) {
                 awaitRemovals(mine.requiredShards());
             }
-            List<Effect> effects = coordinator.on(first);
-            StepRunner.Backoff pauses = runner.new Backoff();
-            while (!coordinator.isDone()) {
-                if (effects.isEmpty()) {
-                    // An effect that only goes forward was refused: it is asked for again until it is done.
-                    pauses.pause();
-                    effects = coordinator.on(new Event.Resumed());
-                }
-                if (mine.stopped().get()) {
-                    List<Effect> back = coordinator.on(new Event.Refused("change", ChangeCollection.abort()));
-                    effects = back.isEmpty() ? effects : back;
-                }
-                if (coordinator.isToBeStored()) {
-                    put(coordinator);
-                }
-                List<Event> events = new ArrayList<>();
-                for (Effect effect : effects) {
-                    Event event = perform(effect);
-                    events.add(event);
-                    if (!(event instanceof Event.Refused)) {
-                        mine.refusals().done(effect.step());
-                    }
-                }
-                coordinator.updateShards(this::currentShards);
-                effects = new ArrayList<>();
-                for (Event event : events) {
-                    effects.addAll(coordinator.on(event));
-                }
-                noteRefusals(coordinator, events, effects, mine);
-            }
-            Optional<Coordinator> successor = coordinator.successor();
-            forget(coordinator, successor);
+            Coordinator finished = runSteps(coordinator, first, mine);
+            Optional<Coordinator> successor = finished.successor();
+            forget(finished, successor);
             if (successor.isPresent()) {
                 Running next = begun(successor.get());
                 running.put(coordinator.id(), next);
                 finish = () -> begin(successor.get(), new Event.Resumed(), next);
             }
-            answer(coordinator, mine);
+            answer(finished, mine);
         } catch (CommandException e) {
             // Whatever stopped a step then, it is no answer: the change goes on.
             mine.result().completeExceptionally(closed.isDone() ? StepRunner.steppedDown() : e);
@@ -477,6 +448,75 @@ public final class CoordinatorDriver implements AutoCloseable {
         } finally {
             finish.run();
         }
+    }
+
+    /** Returns the finished coordinator, which is another instance if a state could not be stored. */
+    private Coordinator runSteps(Coordinator started, Event first, Running mine) {
+        Coordinator coordinator = started;
+        List<Effect> effects = coordinator.on(first);
+        StepRunner.Backoff pauses = runner.new Backoff();
+        List<Event> events = new ArrayList<>();
+        while (!coordinator.isDone()) {
+            if (effects.isEmpty()) {
+                // An effect that only goes forward was refused: it is asked for again until it is done.
+                pauses.pause();
+                effects = coordinator.on(new Event.Resumed());
+            }
+            if (mine.stopped().get()) {
+                List<Effect> back = coordinator.on(new Event.Refused("change", ChangeCollection.abort()));
+                effects = back.isEmpty() ? effects : back;
+            }
+            if (coordinator.isToBeStored()) {
+                try {
+                    put(coordinator);
+                } catch (CommandException unstorable) {
+                    CommandException error = storableError(coordinator, events, unstorable);
+                    // Continue as a new primary would if the stored step then failed.
+                    coordinator = read(store.get(COORDINATORS, coordinator.id()).orElseThrow(() -> unstorable));
+                    String step = coordinator.on(new Event.Resumed()).getFirst().step();
+                    Event rejected = new Event.Refused(step, error);
+                    effects = coordinator.on(rejected);
+                    noteRefusals(coordinator, List.of(rejected), effects, mine);
+                    events.clear();
+                    continue;
+                }
+            }
+            events.clear();
+            for (Effect effect : effects) {
+                Event event = perform(effect);
+                events.add(event);
+                if (!(event instanceof Event.Refused)) {
+                    mine.refusals().done(effect.step());
+                }
+            }
+            coordinator.updateShards(this::currentShards);
+            effects = new ArrayList<>();
+            for (Event event : events) {
+                effects.addAll(coordinator.on(event));
+            }
+            noteRefusals(coordinator, events, effects, mine);
+        }
+        return coordinator;
+    }
+
+    /**
+     * Returns the error for a step whose result makes the coordinator's document too large or too deep. Rethrows any
+     * other failure, and one that follows a catalog write, which cannot be rolled back.
+     */
+    private static CommandException storableError(
+            Coordinator coordinator, List<Event> results, CommandException failure) {
+        boolean exceedsLimit = failure.code() == ErrorCode.OVERFLOW || failure.code() == ErrorCode.BAD_VALUE;
+        if (!exceedsLimit || results.isEmpty() || results.getLast() instanceof Event.Committed) {
+            throw failure;
+        }
+        if (results.getLast() instanceof Event.Refused(var _, var error)) {
+            // Omits fields that quote documents, such as keyValue.
+            return ErrorCode.location(error.number(), "%s", error.getMessage());
+        }
+        ErrorCode code = failure.code() == ErrorCode.OVERFLOW ? ErrorCode.OVERFLOW : ErrorCode.BSON_OBJECT_TOO_LARGE;
+        return code.because(
+                "The options, indexes or chunk bounds of '%s' are too large or nested too deeply for this DDL operation: %s",
+                coordinator.id().getString("ns").getValue(), failure.getMessage());
     }
 
     /** Who waits for a change that must go on and cannot is not kept waiting: most can do something about it. */

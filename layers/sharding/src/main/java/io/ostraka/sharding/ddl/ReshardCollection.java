@@ -393,7 +393,8 @@ public final class ReshardCollection implements Coordinator {
                 why.code() == RESHARDING_CRITICAL_SECTION_TIMEOUT ? become(State.UNBLOCK) : fail(why);
             // During a rolling upgrade, only the running checksums are compared.
             case VERIFY -> why.code() == ErrorCode.COMMAND_NOT_FOUND ? verified(DocumentSum.NONE) : fail(why);
-            case DONATE -> plan.isRevert() ? List.of() : abort(why);
+            // A layout whose state cannot be stored can never be reverted to.
+            case DONATE -> plan.isRevert() && why.code() != ErrorCode.BSON_OBJECT_TOO_LARGE ? List.of() : abort(why);
             case RETAIN -> why.code() == ErrorCode.NO_SUCH_RESHARD_COLLECTION ? abort(why) : List.of();
             case BEGIN, SETTLE, CAPTURE, CLONE, COMPARE, COMMIT -> fail(why);
             case FORGET -> {

@@ -2,8 +2,6 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.core.bson.BsonCheck;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -232,17 +230,6 @@ public final class ShardCollection implements Coordinator {
             case Event.Resumed _ -> effects();
             case Event.Replied(var _, var replies)
             when state == State.PREPARE -> {
-                try {
-                    // The reply becomes a field of this coordinator's document.
-                    BsonCheck.depth(RawDocument.of(replies.get(primary())), BsonCheck.MAX_DEPTH - 1);
-                } catch (CommandException tooDeep) {
-                    error = tooDeep.code()
-                            .because(
-                                    "An index or option of '%s' is nested too deeply to shard or move the collection",
-                                    request.namespace)
-                            .toReply();
-                    yield become(State.ABORT);
-                }
                 prepared = replies.get(primary()).clone();
                 if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !isEmpty()) {
                     error = INVALID_OPTIONS

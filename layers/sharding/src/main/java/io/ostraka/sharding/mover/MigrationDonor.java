@@ -29,6 +29,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
+import io.ostraka.sharding.remote.Interruptions;
 import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -579,11 +580,15 @@ final class MigrationDonor {
             BsonDocument reply = parts.config(new CommitMoveRequest(plan.id(), details).toBson());
             return decided(reply);
         } catch (CommandException e) {
-            if (e.code() != ErrorCode.NO_SUCH_KEY) {
+            if (e.code() == ErrorCode.NO_SUCH_KEY) {
+                // A committed plan stays until its donor has finished: one that is not there was never committed.
+                return MovePlan.Decision.ABORTED;
+            }
+            if (e.code().kind() != ErrorCode.Kind.USER || Interruptions.includes(e)) {
                 throw e;
             }
-            // A committed plan stays until its donor has finished: one that is not there was never committed.
-            return MovePlan.Decision.ABORTED;
+            // The config servers do not retry after such an error, so throwing it would leave the range blocked.
+            return decided(parts.config(new SettleMoveRequest(plan.id(), e.getMessage()).toBson()));
         }
     }
 
