@@ -137,6 +137,11 @@ public final class ShardKey {
         return hashVersion;
     }
 
+    /** Returns this key with the placement of invalid UTF-8 from before data format 6. */
+    public ShardKey withoutBytePlacement() {
+        return new ShardKey(pattern, defaults, fields, hasHashed() ? hashVersion.forIndex() : HashVersion.V1);
+    }
+
     public ShardKey withHashVersion(HashVersion version) {
         return hasHashed() || version == HashVersion.V3 ? new ShardKey(pattern, defaults, fields, version) : this;
     }

@@ -22,7 +22,9 @@ public record KeyJoins(int stages) {
     /** A foreign collection, and the field by which it is joined. */
     public record Join(String collection, FieldPath field) {
         public boolean matches(ShardKey local, ShardKey foreign) {
-            return foreign.fields().getFirst().equals(field.text()) && local.placesAlike(foreign, 1);
+            return foreign.fields().getFirst().equals(field.text())
+                    && local.placesAlike(foreign, 1)
+                    && local.placesByBytes() == foreign.placesByBytes();
         }
     }
 

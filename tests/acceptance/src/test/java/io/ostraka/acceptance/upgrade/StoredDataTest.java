@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
@@ -140,10 +141,7 @@ class StoredDataTest {
     void aMigrationNeverLosesInvalidTextUnderAnEarlierShardKey(boolean hashed) throws IOException {
         unzip("format5-members1.zip");
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
-        List<RawBsonDocument> invalid = IntStream.range(0, 20)
-                .mapToObj(i -> new BsonDocument("k", RawValues.string(new byte[] {(byte) 0x80, (byte) ('a' + i)})))
-                .map(document -> new RawBsonDocument(RawDocument.of(document).toByteArray()))
-                .toList();
+        List<RawBsonDocument> invalid = invalidKeys();
         Document move = new Document("moveRange", "d.c")
                 .append("min", new Document("k", hashed ? 0L : "é"))
                 .append("max", new Document("k", new MaxKey()));
@@ -174,6 +172,36 @@ class StoredDataTest {
                 }
             }
         }
+    }
+
+    @Test
+    void joinsBetweenEarlierAndNewShardKeysFindInvalidText() throws IOException {
+        unzip("format5-members1.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{shardCollection: 'd.old', key: {k: 'hashed'}}");
+            admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+            admin.run("{shardCollection: 'd.separate', key: {k: 'hashed'}}");
+            admin.run("{shardCollection: 'd.colocated', key: {k: 'hashed'}, colocateWith: 'd.old'}");
+            assertThat(admin.row("d.colocated")).containsEntry("hashVersion", 2);
+            for (String name : List.of("old", "separate", "colocated")) {
+                var collection = client.getDatabase("d").getCollection(name, RawBsonDocument.class);
+                collection.insertMany(invalidKeys());
+                assertThat(collection.aggregate(
+                                List.of(Aggregates.lookup("old", "k", "k", "j"), Aggregates.unwind("$j"))))
+                        .as(name)
+                        .hasSameSizeAs(invalidKeys());
+            }
+        }
+    }
+
+    private static List<RawBsonDocument> invalidKeys() {
+        return IntStream.range(0, 20)
+                .mapToObj(i -> new BsonDocument("k", RawValues.string(new byte[] {(byte) 0x80, (byte) ('a' + i)})))
+                .map(document -> new RawBsonDocument(RawDocument.of(document).toByteArray()))
+                .toList();
     }
 
     @Test

@@ -226,6 +226,16 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         .orElseGet(() -> HashSelection.forCopy(services, request.key))));
     }
 
+    /** A new member of a colocation group places values as its leader does, so that their joins stay on one shard. */
+    private ShardKey storedKey(Request request, ShardId owner, Operation operation) {
+        ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
+        return group(request)
+                        .filter(group -> !group.leader().key().placesByBytes())
+                        .isPresent()
+                ? key.withoutBytePlacement()
+                : key;
+    }
+
     private RawDocument shard(Request request, Operation operation) {
         for (int begun = 1; ; begun++) {
             CollectionLookup.checkUuid(services, request.namespace, CollectionUuid.of(operation), operation);
@@ -278,7 +288,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 .toList();
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 request.namespace,
-                HashSelection.inPlace(services, request.namespace, request.key, database.primary(), operation),
+                storedKey(request, database.primary(), operation),
                 request.options,
                 shards,
                 colocated.isEmpty() ? chunks(request, shards.size()) : 1,
@@ -359,7 +369,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 .next();
         List<ReshardPlan.Part> chunks = chunksOfMoved(request, owner);
         ensureTimeSeries(request, owner, operation);
-        ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
+        ShardKey key = storedKey(request, owner, operation);
         BsonDocument checked = services.shards()
                 .call(
                         owner,
