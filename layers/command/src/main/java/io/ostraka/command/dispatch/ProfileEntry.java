@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.User;
@@ -166,9 +167,8 @@ record ProfileEntry(
         }
         RawDocument shown = Secrets.maskCredentials(operation.database(), logged.body());
         if (shown.size() > COMMAND_BYTES) {
-            String text = shown.toString();
             entry.openDocument("command")
-                    .put("$truncated", text.substring(0, Math.min(text.length(), COMMAND_BYTES)))
+                    .put("$truncated", MessageJson.prefix(shown.toBson(), COMMAND_BYTES))
                     .close();
         } else {
             entry.put("command", shown);

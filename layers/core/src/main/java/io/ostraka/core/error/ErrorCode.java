@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.bson.BsonDocument;
+import org.bson.BsonValue;
 
 /**
  * Every error a client can receive: the number and the name are protocol, the kind says who must act and is the only
@@ -751,7 +751,7 @@ public enum ErrorCode {
 
     private static String format(String reason, Object[] arguments) {
         Object[] shortened = Arrays.stream(arguments)
-                .map(each -> each instanceof BsonDocument document ? MessageJson.of(document) : each)
+                .map(each -> each instanceof BsonValue value ? MessageJson.ofValue(value) : each)
                 .toArray();
         return arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, shortened);
     }

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
@@ -568,7 +569,7 @@ public final class ShardKey {
     public String toString() {
         String known = text;
         if (known == null) {
-            known = pattern.toJson();
+            known = MessageJson.of(pattern);
             text = known;
         }
         return known;

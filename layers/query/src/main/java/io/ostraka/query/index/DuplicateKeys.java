@@ -4,6 +4,7 @@ import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.placement.Namespace;
@@ -13,7 +14,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -64,10 +64,7 @@ public final class DuplicateKeys {
             case INT32, INT64 -> Long.toString(value.asNumber().longValue());
             case DOUBLE -> Double.toString(value.asDouble().getValue());
             case NULL -> "null";
-            default -> {
-                String json = RawDocument.of(new BsonDocument("v", value)).toString();
-                yield value.equals(new BsonString("")) ? "\"\"" : json.substring(6, json.length() - 1);
-            }
+            default -> MessageJson.ofValue(value);
         };
     }
 }

@@ -10,6 +10,7 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.timeseries.TimeSeries;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +36,9 @@ public final class ViewBoundary {
     public static List<RawDocument> join(List<RawDocument> view, List<RawDocument> reader, Set<String> variables) {
         QueryMemory.current().holdExpansion(ParsedSize.of(view));
         if (variables.contains("CURRENT")
-                && view.stream().anyMatch(stage -> stage.toString().contains("$$CURRENT"))) {
+                && view.stream()
+                        .anyMatch(stage ->
+                                new String(stage.toByteArray(), StandardCharsets.ISO_8859_1).contains("$$CURRENT"))) {
             throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
                     "Cannot bind the variable CURRENT when reading a view that uses it. Rename the variable.");
         }

@@ -1,6 +1,7 @@
 package io.ostraka.query.value;
 
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.MessageJson;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,6 @@ import org.bson.BsonInt64;
 import org.bson.BsonType;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
-import org.bson.json.JsonWriterSettings;
 import org.bson.types.Decimal128;
 
 /** What values mean to operators: truth, absence, type names. */
@@ -199,13 +199,7 @@ public final class Values {
 
     /** A value as messages show it: Extended JSON, short. */
     public static String show(BsonValue value) {
-        if (isMissing(value)) {
-            return "MISSING";
-        }
-        String json = new org.bson.BsonDocument("", value)
-                .toJson(JsonWriterSettings.builder().maxLength(256).build());
-        String text = json.substring(json.indexOf(':') + 2, json.length() - 1);
-        return text.length() > 200 ? text.substring(0, 200) + "..." : text;
+        return isMissing(value) ? "MISSING" : MessageJson.ofValue(value, 200);
     }
 
     /** Names, sorted as a page shows them. */

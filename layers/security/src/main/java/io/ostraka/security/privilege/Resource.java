@@ -1,6 +1,7 @@
 package io.ostraka.security.privilege;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.error.MessageJson;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -102,7 +103,7 @@ public record Resource(Kind kind, String database, String collection) {
     /** Describes the resource in an error message. */
     public String describe() {
         if (kind != Kind.DATA) {
-            return kind == Kind.CLUSTER ? "the cluster" : toBson().toJson();
+            return kind == Kind.CLUSTER ? "the cluster" : MessageJson.of(toBson());
         }
         if (collection.isEmpty()) {
             return database.isEmpty() ? "all databases" : "database " + database;

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.balancer;
 
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.ClusterLoad.Sample;
@@ -47,7 +48,7 @@ public record HotSpot(Namespace namespace, ShardId shard, String reason, String 
                             + String.format(
                                     Locale.ROOT,
                                     "The key %s takes %.0f and cannot be split. Use refineCollectionShardKey if it has many documents; otherwise cache or divide the document.",
-                                    hottest.getFirst().bound().toBson().toJson(),
+                                    MessageJson.of(hottest.getFirst().bound().toBson()),
                                     Rates.of(hottest).mean()));
         }
         if (isMonotonic(busiest.getValue(), Arrays::compareUnsigned)

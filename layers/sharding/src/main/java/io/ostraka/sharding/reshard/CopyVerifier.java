@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.DocumentSum;
@@ -148,7 +149,7 @@ final class CopyVerifier implements AutoCloseable {
     }
 
     private static BsonValue abbreviated(RawDocument id) {
-        String json = id.toBson().toJson();
+        String json = MessageJson.of(id.toBson());
         return json.length() <= MAX_ID_CHARS ? id.get("_id") : new BsonString(json.substring(0, MAX_ID_CHARS) + "...");
     }
 

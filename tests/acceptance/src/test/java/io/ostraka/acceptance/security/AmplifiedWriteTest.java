@@ -106,6 +106,20 @@ class AmplifiedWriteTest extends SmallServersFixture {
     }
 
     @Test
+    void errorsQuoteOnlyPartOfAValue() throws IOException {
+        String text = "'\u0100" + String.valueOf((char) 1).repeat(15_000_000) + "'";
+        String insert = "{insert: 'quoted', documents: [{_id: " + text + "}]}";
+        run(insert);
+        assertThat(errors(run(insert))).containsExactly(11000);
+        assertThat(code(send("{dataSize: 'd.quoted', keyPattern: {" + text + ": 1}, min: {a: 1}, max: {a: 2}}")))
+                .isEqualTo(2);
+        assertThat(code(send(
+                        "{aggregate: 1, pipeline: [{$querySettings: [{a: " + text + "}]}], cursor: {}, $db: 'admin'}")))
+                .isNotIn(0, EXCEEDED_MEMORY_LIMIT);
+        run("{drop: 'quoted'}");
+    }
+
+    @Test
     void unreadRepliesDoNotFillTheHeapOfARouter() throws Exception {
         run("{insert: 'unread', documents: [{_id: 1, s: '" + TEXT.repeat(75) + "'}]}");
         Message request = Message.of(

@@ -3,6 +3,7 @@ package io.ostraka.node.command.maintenance;
 import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
@@ -175,12 +176,11 @@ public final class Validation {
                                 "Unique index " + index.name() + " has a duplicate key in records "
                                         + IndexStore.recordId(previous) + " and " + IndexStore.recordId(rows.key())
                                         + ": "
-                                        + new BsonDocument(
-                                                        "key",
-                                                        new BsonArray(new KeyString(key, rows.value())
-                                                                .decode(index.definition()
-                                                                        .descending())))
-                                                .toJson());
+                                        + MessageJson.of(new BsonDocument(
+                                                "key",
+                                                new BsonArray(new KeyString(key, rows.value())
+                                                        .decode(index.definition()
+                                                                .descending())))));
                     }
                     previous = rows.key();
                 }
