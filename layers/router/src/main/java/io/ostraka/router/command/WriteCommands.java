@@ -144,11 +144,16 @@ final class WriteCommands {
         @Override
         public RawDocument run(BulkWriteRequest request, Operation operation) {
             BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
-            StreamCursor cursor = new StreamCursor(operation, _ -> ChargedStream.ofListing(results.rows()));
             BatchReply batch = BatchReply.first(
                     BulkWriteRequest.NAMESPACE, request.batchSize().orElse(FindRequest.FIRST_BATCH));
-            return results.withTotals(
-                    services.cursors().open(cursor, BulkWriteRequest.NAMESPACE, batch, false, false, operation));
+            return results.reply(rows -> services.cursors()
+                    .open(
+                            new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
+                            BulkWriteRequest.NAMESPACE,
+                            batch,
+                            false,
+                            false,
+                            operation));
         }
 
         private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {

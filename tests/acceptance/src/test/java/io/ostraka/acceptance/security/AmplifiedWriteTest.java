@@ -154,6 +154,16 @@ class AmplifiedWriteTest extends SmallServersFixture {
     }
 
     @Test
+    void bulkWriteResultsThatFitInTheReplyNeedNoCursor() throws IOException {
+        BsonDocument cursor = run("{bulkWrite: 1, nsInfo: [{ns: 'd.results'}], ops: ["
+                        + "{insert: 0, document: {}},".repeat(100_000) + "], $db: 'admin'}")
+                .toBson()
+                .getDocument("cursor");
+        assertThat(cursor.getInt64("id").getValue()).isZero();
+        assertThat(cursor.getArray("firstBatch").size()).isEqualTo(100_000);
+    }
+
+    @Test
     void aBulkWriteLimitsItsUpsertedIds() throws IOException {
         String pair =
                 "{update: 0, filter: {k: 1}, updateMods: [{$set: {_id: '$$v'}}], upsert: true}, {delete: 0, filter: {k: 1}},";

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -29,6 +30,11 @@ public final class BulkWriteResults {
     public interface Runner {
         RawDocument run(Kind kind, Fields fields, Operation part);
     }
+
+    /** Leaves room for the retried statement IDs of a full batch. */
+    private static final int SINGLE_BATCH_BYTES = 14 << 20;
+
+    private static final long ELEMENT_BYTES = 8;
 
     private final BulkWriteRequest request;
     private final Operation operation;
@@ -173,23 +179,34 @@ public final class BulkWriteResults {
         stopped = request.ordered() || operation.isInTransaction();
     }
 
-    /** The per-operation results, in order. */
-    public List<RawDocument> rows() {
-        return List.copyOf(rows);
-    }
-
-    /** Adds the totals to the cursor reply. */
-    public RawDocument withTotals(RawDocument cursor) {
-        BsonDocument reply = cursor.toBson();
+    /**
+     * Builds the reply. Results that fit in it wait for room there, because a cursor fails at once when memory is short,
+     * although the writes have taken effect.
+     *
+     * @param openCursor returns the first batch of the per-operation results
+     */
+    public RawDocument reply(Function<List<RawDocument>, RawDocument> openCursor) {
+        long bytes = rows.stream().mapToLong(row -> row.size() + ELEMENT_BYTES).sum();
+        RawBuilder reply = new RawBuilder();
+        if (request.batchSize().isPresent() || bytes > SINGLE_BATCH_BYTES) {
+            reply.elements(openCursor.apply(rows));
+        } else {
+            operation.memory().reserveReply((int) bytes);
+            reply.openDocument("cursor").openArray("firstBatch");
+            for (int i = 0; i < rows.size(); i++) {
+                reply.put(Integer.toString(i), rows.get(i));
+            }
+            reply.close().put("id", 0L).put("ns", BulkWriteRequest.NAMESPACE).close();
+        }
         for (String name : List.of("nErrors", "nInserted", "nMatched", "nModified", "nUpserted", "nDeleted")) {
-            reply.append(name, new BsonInt32((int) (long) totals.getOrDefault(name, 0L)));
+            reply.put(name, (int) (long) totals.getOrDefault(name, 0L));
         }
         if (!retried.isEmpty()) {
-            reply.append(
+            reply.put(
                     "retriedStmtIds",
                     new BsonArray(retried.stream().map(BsonInt32::new).toList()));
         }
-        concernError.ifPresent(error -> reply.append("writeConcernError", error));
-        return RawDocument.of(reply);
+        concernError.ifPresent(error -> reply.put("writeConcernError", error));
+        return reply.build();
     }
 }

@@ -40,8 +40,8 @@ public final class BulkWriteCommand extends DeclaredCommand<BulkWriteRequest> {
     @Override
     public RawDocument run(BulkWriteRequest request, Operation operation) {
         BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
-        return results.withTotals(
-                FirstBatch.of(results.rows(), BulkWriteRequest.NAMESPACE, request.batchSize(), cursors, operation));
+        return results.reply(
+                rows -> FirstBatch.of(rows, BulkWriteRequest.NAMESPACE, request.batchSize(), cursors, operation));
     }
 
     private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {
