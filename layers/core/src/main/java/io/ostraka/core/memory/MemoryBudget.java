@@ -40,6 +40,11 @@ public final class MemoryBudget {
     private static final Set<Use> OVERFLOWING = Set.of(
             Use.CLIENT_REQUESTS, Use.CLUSTER_REQUESTS, Use.PARSED, Use.PARSED_CLUSTER, Use.DOCUMENTS, Use.REPLIES);
 
+    /** The uses that fail instead of waiting. Queued work can keep the budget full, so they may overdraw it. */
+    private static final Set<Use> OVERDRAWING = Set.of(Use.OPERATORS, Use.RETAINED);
+
+    private static final int OVERDRAFT_PERCENT = 10;
+
     /** The purpose of a reservation, with its maximum percentage of the budget. */
     public enum Use {
         /** Client requests, including the proposals built from them. */
@@ -105,6 +110,7 @@ public final class MemoryBudget {
     private final Map<Use, Share> shares = new EnumMap<>(Use.class);
     private final Bell released = new Bell();
     private long total;
+    private long totalOverdraft;
 
     public MemoryBudget(long capacity) {
         this.capacity = capacity;
@@ -156,6 +162,9 @@ public final class MemoryBudget {
         /** When a waiter first found this reservation to be the oldest of its share, or 0. */
         private long blockingSince;
 
+        /** The part of {@link #bytes} that was granted beyond the capacity. */
+        private long overdraft;
+
         private Reservation(Use use) {
             this.use = use;
             charged = use;
@@ -165,13 +174,13 @@ public final class MemoryBudget {
             return bytes;
         }
 
-        /** Grows to {@code size} bytes if they fit the limits now and no other reservation is waiting. */
+        /** Grows to {@code size} bytes if they fit the limits or the overdraft now and no other reservation is waiting. */
         public boolean tryGrowTo(long size) {
             if (size <= bytes) {
                 return true;
             }
             synchronized (MemoryBudget.this) {
-                boolean granted = share(use).waiters.isEmpty() && fits(size);
+                boolean granted = share(use).waiters.isEmpty() && (fits(size) || tryOverdraw(size));
                 if (granted) {
                     resize(Math.max(size, bytes));
                 }
@@ -189,7 +198,8 @@ public final class MemoryBudget {
                 boolean granted = size <= bytes
                         || others == 0
                         || fits(size)
-                        || (size <= SMALL_BYTES && others + size <= limit(use));
+                        || (size <= SMALL_BYTES && others + size <= limit(use))
+                        || tryOverdraw(size);
                 if (granted) {
                     resize(Math.max(size, bytes));
                 }
@@ -295,6 +305,24 @@ public final class MemoryBudget {
             return granted;
         }
 
+        private boolean tryOverdraw(long size) {
+            long more = size - bytes;
+            long free = capacity * OVERDRAFT_PERCENT / 100 - totalOverdraft + overdraft;
+            boolean granted = OVERDRAWING.contains(use)
+                    && more > 0
+                    && share(use).bytes + more <= limit(use)
+                    && size <= free / OVERFLOW_DIVISOR;
+            if (granted) {
+                setOverdraft(overdraft + more);
+            }
+            return granted;
+        }
+
+        private void setOverdraft(long size) {
+            totalOverdraft += size - overdraft;
+            overdraft = size;
+        }
+
         private long bytesIn(Use share) {
             return charged == share ? bytes : 0;
         }
@@ -316,6 +344,7 @@ public final class MemoryBudget {
             Share share = share(target);
             share.bytes += size - bytes;
             total += target == Use.OVERFLOW || target == Use.READ_AHEAD ? 0 : size - bytes;
+            setOverdraft(Math.min(overdraft, size));
             bytes = size;
             if (size == 0) {
                 share.holders.remove(this);

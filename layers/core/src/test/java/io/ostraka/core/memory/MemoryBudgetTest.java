@@ -106,4 +106,21 @@ class MemoryBudgetTest {
             assertThat(reserved).isEqualTo(RequestMemory.COPIES << 20);
         }
     }
+
+    @Test
+    void usesThatCannotWaitOverdrawAFullBudgetByATenth() {
+        MemoryBudget full = new MemoryBudget(400 << 20);
+        assertThat(full.open(MemoryBudget.Use.DOCUMENTS).tryGrowTo(200 << 20)).isTrue();
+        assertThat(full.open(MemoryBudget.Use.REPLIES).tryGrowTo(200 << 20)).isTrue();
+        assertThat(full.open(MemoryBudget.Use.CLIENT_REQUESTS).tryGrowTo(1)).isFalse();
+
+        var first = full.open(MemoryBudget.Use.OPERATORS);
+        var second = full.open(MemoryBudget.Use.RETAINED);
+        assertThat(first.tryGrowTo(11 << 20)).isFalse();
+        assertThat(first.tryGrowTo(10 << 20)).isTrue();
+        assertThat(second.tryGrowTo(10 << 20)).isFalse();
+        assertThat(second.tryGrowTo(7 << 20)).isTrue();
+        first.close();
+        assertThat(second.tryGrowTo(10 << 20)).isTrue();
+    }
 }
