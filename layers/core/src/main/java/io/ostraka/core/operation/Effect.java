@@ -47,7 +47,7 @@ public record Effect(String type, String namespace, String subject) {
     public static Effect ofCommand(Namespace namespace, BsonDocument command) {
         return new Effect(
                 command.getFirstKey(),
-                namespace.toString(),
+                command.getFirstKey().equals("dropDatabase") ? namespace.database() : namespace.toString(),
                 command.get("to") instanceof BsonString to ? to.getValue() : "");
     }
 }

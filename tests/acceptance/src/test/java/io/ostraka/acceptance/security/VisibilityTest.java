@@ -319,6 +319,23 @@ class VisibilityTest {
     }
 
     @Test
+    void theAuditLogAndTheOplogRecordEachCommandOfApplyOps() throws IOException {
+        Server member = SERVERS.getFirst();
+        run(
+                member.root,
+                "{createRole: 'replay', roles: [], privileges: [{resource: {anyResource: true}, actions: ['anyAction']}], $db: 'admin'}");
+        createUser(member.root, "replayer", "['replay']");
+        Server replayer = new Server(member.host, cluster.client(member.host, "replayer"), member.tenant);
+        run(member.root, "{create: 'v', viewOn: 'a', pipeline: [], $db: 'replayed'}");
+        assertThat(events(replayer, """
+                {applyOps: [{op: 'c', ns: 'replayed.$cmd', o: {collMod: 'v', viewOn: 'b', pipeline: []}},
+                            {op: 'c', ns: 'replayed.$cmd', o: {dropDatabase: 1}}], $db: 'admin'}""")).contains("collMod replayed.v", "dropDatabase replayed");
+        assertThat(rows(member.root, "{find: 'oplog.rs', filter: {ns: 'replayed.$cmd'}, $db: 'local'}"))
+                .map(entry -> entry.get("o"))
+                .contains(Document.parse("{collMod: 'v', viewOn: 'b', pipeline: []}"));
+    }
+
+    @Test
     void theAuditLogNamesTheTargetOfAnAdminCommand() throws IOException {
         Server router = SERVERS.getLast();
         assertThat(events(router, "{enableSharding: 'd', $db: 'admin'}")).contains("enableSharding d");

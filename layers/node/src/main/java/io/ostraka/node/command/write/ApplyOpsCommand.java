@@ -204,7 +204,8 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         if (command == null || command.needs().kind() != CommandRequirements.Kind.WRITE) {
             throw ErrorCode.BAD_VALUE.because("applyOps does not support the command '%s'", name);
         }
-        var unused = run(command, fields, operation);
+        // collMod writes its operation's request to the oplog.
+        var _ = run(command, fields, operation.part(operation.command(), fields.body(), operation.options()));
     }
 
     private static UUID uuid(RawCursor value) {
