@@ -173,8 +173,13 @@ public final class AtomicWrite {
 
         /** Stores a document in place of the one with its {@code _id}, if there is one. The collection is made if it is missing. */
         public void put(Namespace namespace, RawDocument document) {
-            RawDocument prepared =
-                    NewDocument.prepare(document, parts.ids(), this::reading).compact();
+            put(namespace, document, NewDocument.MAX_BYTES);
+        }
+
+        /** Stores a document under a size limit other than that for clients. */
+        public void put(Namespace namespace, RawDocument document, int maxBytes) {
+            RawDocument prepared = NewDocument.prepare(document, maxBytes, parts.ids(), this::reading)
+                    .compact();
             CollectionEntry entry = find(namespace).orElseGet(() -> create(namespace));
             List<DocumentKeys> keys = parts.indexer().keys(entry, prepared);
             KeyString id = keys.getFirst().keys().iterator().next();

@@ -29,7 +29,11 @@ public final class NewDocument {
      * @throws io.ostraka.core.error.CommandException 15, 53, 2 or 52
      */
     static RawDocument prepare(RawDocument document, Ids ids, LongSupplier timestamp) {
-        checkSize(document);
+        return prepare(document, MAX_BYTES, ids, timestamp);
+    }
+
+    static RawDocument prepare(RawDocument document, int maxBytes, Ids ids, LongSupplier timestamp) {
+        checkSize(document, maxBytes);
         BsonCheck.depth(document, BsonCheck.MAX_DEPTH);
         RawCursor cursor = document.cursor();
         RawCursor id = document.find("_id");
@@ -80,10 +84,10 @@ public final class NewDocument {
         }
     }
 
-    static void checkSize(RawDocument document) {
-        if (document.size() > MAX_BYTES) {
+    public static void checkSize(RawDocument document, int maxBytes) {
+        if (document.size() > maxBytes) {
             throw BAD_VALUE.because(
-                    "object to insert too large. size in bytes: %d, max size: %d", document.size(), MAX_BYTES);
+                    "object to insert too large. size in bytes: %d, max size: %d", document.size(), maxBytes);
         }
     }
 

@@ -17,6 +17,7 @@ import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.NewDocument;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,6 +36,9 @@ import org.bson.BsonValue;
 public final class MemberStore implements CatalogStore {
     /** The timeout for proposing a commit, and for replicating a no-op. */
     private static final long COMMIT_MILLIS = 30_000;
+
+    /** Leaves room for the error that a coordinator of the largest size stores when it rolls back. */
+    private static final int MAX_COORDINATOR_BYTES = NewDocument.MAX_BYTES + (8 << 10);
 
     private final Views views;
     private final CollectionWriter collectionWriter;
@@ -150,7 +154,11 @@ public final class MemberStore implements CatalogStore {
         atomicWrite.runToOutcome(collections, operation(), evaluation -> {
             for (Change change : changes) {
                 switch (change) {
-                    case Change.Put(var name, var document) -> evaluation.put(namespace(name), document);
+                    case Change.Put(var name, var document) ->
+                        evaluation.put(
+                                namespace(name),
+                                RawDocument.of(document),
+                                name.equals(ShapeChanges.COORDINATORS) ? MAX_COORDINATOR_BYTES : NewDocument.MAX_BYTES);
                     case Change.Delete(var name, var id) -> evaluation.delete(namespace(name), id);
                 }
             }

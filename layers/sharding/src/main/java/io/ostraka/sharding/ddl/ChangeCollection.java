@@ -181,6 +181,7 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
                     error = refused.toReply();
                     return State.DONE;
                 }
+                shapes.replaceAll((_, shape) -> change.retained(shape.asDocument()));
                 return change.trial().isPresent() ? State.TRY : State.CHANGE;
             }
             case CHANGE -> {

@@ -2,6 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -9,6 +10,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.write.NewDocument;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
@@ -511,7 +513,7 @@ public final class CoordinatorDriver implements AutoCloseable {
         }
         if (results.getLast() instanceof Event.Refused(var _, var error)) {
             // Omits fields that quote documents, such as keyValue.
-            return ErrorCode.location(error.number(), "%s", error.getMessage());
+            return ErrorCode.location(error.number(), "%.2000s", error.getMessage());
         }
         ErrorCode code = failure.code() == ErrorCode.OVERFLOW ? ErrorCode.OVERFLOW : ErrorCode.BSON_OBJECT_TOO_LARGE;
         return code.because(
@@ -540,6 +542,11 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     private void put(Coordinator coordinator) {
+        // The store has extra room for the two fields that a rollback changes.
+        BsonDocument limited = coordinator.toBson();
+        limited.remove("state");
+        limited.remove("error");
+        NewDocument.checkSize(RawDocument.of(limited), NewDocument.MAX_BYTES);
         runner.persist(() -> store.commit(documentsOf(coordinator)));
     }
 

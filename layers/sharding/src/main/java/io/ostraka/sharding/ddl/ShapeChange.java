@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -33,6 +34,11 @@ import org.bson.BsonValue;
 sealed interface ShapeChange {
     /** @throws CommandException why it cannot be done, with these shapes of all owners; then nothing has happened */
     default void check(BsonDocument shapes) {}
+
+    /** Returns the part of a shape that {@link #order} and {@link #undo} read. It is stored once for each shard. */
+    default BsonDocument retained(BsonDocument shape) {
+        return shape;
+    }
 
     /** What each shard must agree to first, if there is such a thing. */
     default Optional<BsonDocument> trial() {
@@ -91,6 +97,15 @@ sealed interface ShapeChange {
     /** {@code createIndexes}. */
     record Create(ChangeCollection.Request request) implements ShapeChange {
         @Override
+        public BsonDocument retained(BsonDocument shape) {
+            return new BsonDocument(
+                    "indexes",
+                    new BsonArray(indexes(shape).stream()
+                            .map(index -> new BsonDocument("name", index.get("name")))
+                            .toList()));
+        }
+
+        @Override
         public BsonDocument order(BsonDocument shape) {
             return BuildIndexesRequest.wrap(request.namespace(), request.uuid(), request.command());
         }
@@ -108,6 +123,12 @@ sealed interface ShapeChange {
 
     /** {@code dropIndexes}. */
     record Drop(ChangeCollection.Request request) implements ShapeChange {
+        @Override
+        public BsonDocument retained(BsonDocument shape) {
+            boolean byName = !named(request.command().get("index")).isEmpty();
+            return new BsonDocument("indexes", byName ? new BsonArray() : shape.getArray("indexes"));
+        }
+
         @Override
         public void check(BsonDocument shapes) {
             BsonValue which = request.command().get("index");

@@ -2,7 +2,9 @@ package io.ostraka.acceptance.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.IndexOptions;
@@ -61,10 +63,11 @@ class OversizedDdlStateTest {
     }
 
     @Test
-    void aDeepValidatorRollsBackIndexBuildsAndResharding() {
+    void aDeepValidatorRollsBackCollModAndResharding() {
         admin.run(SHARD);
         forbid(nested(175));
-        assertThatThrownBy(() -> collection.createIndex(Indexes.ascending("u"))).hasMessageContaining("too deeply");
+        collection.dropIndex(collection.createIndex(Indexes.ascending("u")));
+        assertThatThrownBy(() -> forbid(1)).hasMessageContaining("too deeply");
         assertThat(admin.refusal(RESHARD)).isEqualTo(15);
         assertFinished();
         admin.run(moveFrom(0, "shard1"));
@@ -100,6 +103,41 @@ class OversizedDdlStateTest {
         assertThat(admin.refusal(moveFrom("y".repeat(OVER_HALF_A_DOCUMENT), "shard0")))
                 .isEqualTo(96);
         assertFinished();
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeGlobalIndexCanBeBuiltAndDropped() {
+        admin.run(SHARD);
+        admin.run(moveFrom(0, "shard1"));
+        Document index = Document.parse("{key: {u: 1}, name: 'u', global: true}")
+                .append("partialFilterExpression", new Document("q", "x".repeat(OVER_HALF_A_DOCUMENT)));
+        database.withTimeout(60, TimeUnit.SECONDS)
+                .runCommand(new Document("createIndexes", "c").append("indexes", List.of(index)));
+        collection.dropIndex("u");
+        assertFinished();
+    }
+
+    @Test
+    @Tag("long")
+    void aStateOfTheLargestSizeHasRoomForItsError() {
+        String message = failedResharding(OVER_HALF_A_DOCUMENT);
+        int excess = Integer.parseInt(message.replaceAll(".*size in bytes: (\\d+).*", "$1")) - (16 << 20);
+        collection.drop();
+        assertThat(failedResharding(OVER_HALF_A_DOCUMENT - Math.ceilDiv(excess, 2)))
+                .contains("array");
+        assertFinished();
+    }
+
+    private String failedResharding(int validatorBytes) {
+        admin.run(SHARD);
+        admin.run(moveFrom(0, "shard1"));
+        collection.insertOne(Document.parse("{k: 1, u: [1, 2]}"));
+        forbid("x".repeat(validatorBytes));
+        return catchThrowableOfType(
+                        MongoCommandException.class,
+                        () -> admin.run("{reshardCollection: 'oversizedDdl.c', key: {u: 'hashed'}}"))
+                .getErrorMessage();
     }
 
     private void assertFinished() {
