@@ -11,6 +11,7 @@ import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
+import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.sharding.shard.DdlFence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,7 +69,9 @@ final class ClusterRole {
         LeaderTasks tasks = parts.member().leaderTasks();
         tasks.add(tasks.supervised(
                 "cluster-identity",
-                leadership -> identity.awaitAttached(parts.member().during(leadership))));
+                leadership -> identity.awaitAttached(
+                        new RestoreCheck(parts.client())::confirms,
+                        parts.member().during(leadership))));
         tasks.addWhen(identity::isAttached, leadership -> {
             ShardServer leading = new ShardServer(parts);
             leading.start(leadership);

@@ -101,6 +101,7 @@ record MemberProbe(String host, BsonDocument status) {
                 .append("t", new BsonInt64(parts.views().term()))
                 .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
         set.elected().ifPresent(at -> about.append("elected", at));
+        set.identity().pendingRestore().ifPresent(restore -> about.append(PendingRestore.STATUS_FIELD, restore.time()));
         set.raft()
                 .filter(raft -> !raft.hasEnded())
                 .map(RaftGroup::logEnd)

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether this replica set may act for its shard or config servers. It is <em>detached</em> from its cluster if it
  * was recovered from one member, or if its only member runs at another address than the configured one. Either may be a
- * copy, so only {@link #rejoin} ends that state; see decision 45. Thread-safe.
+ * copy, so only {@link #rejoin} ends that state; see decision 45. It is also detached during a {@link PendingRestore}. Thread-safe.
  */
 @NullMarked
 public final class SetIdentity {
@@ -45,6 +46,8 @@ public final class SetIdentity {
     private static final int VERSION_STEP = 10_000;
 
     private static final long PROBE_TIMEOUT_MILLIS = 2_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final int WARNING_ATTEMPT = 4;
 
     private final ReplicaSet set;
     private final BsonString process;
@@ -65,7 +68,9 @@ public final class SetIdentity {
         if (attached || set.config().isEmpty()) {
             return true;
         }
-        if (row(DETACHED).isEmpty() && unconfirmedSoleAddress().isEmpty()) {
+        if (row(DETACHED).isEmpty()
+                && pendingRestore().isEmpty()
+                && unconfirmedSoleAddress().isEmpty()) {
             attached = true;
             set.group().tell();
         }
@@ -81,14 +86,21 @@ public final class SetIdentity {
         }
     }
 
+    Optional<PendingRestore> pendingRestore() {
+        return attached ? Optional.empty() : row(PendingRestore.ID).map(PendingRestore::of);
+    }
+
     private String detachedMessage() {
         return "Replica set " + set.name() + " on " + set.parts().address().get()
-                + " was recovered, copied or moved, and is detached from its cluster."
+                + pendingRestore()
+                        .map(restore -> " was restored, and is detached until the rest of that restore runs at "
+                                + String.join(", ", restore.peers()) + ".")
+                        .orElse(" was recovered, copied or moved, and is detached from its cluster.")
                 + " To use it instead of the original, run sh.addShard() for a shard, or rejoinCluster for config servers. See docs/operations/recovery.md.";
     }
 
     /** Runs on the primary of a shard or of the config servers, and returns once the replica set is attached. */
-    public void awaitAttached(Operation operation) {
+    public void awaitAttached(BiPredicate<PendingRestore, Operation> confirms, Operation operation) {
         if (set.parts().opening().waits()
                 && set.known().isEmpty()
                 && set.hadData()
@@ -103,10 +115,18 @@ public final class SetIdentity {
                                             new BsonString(set.parts().address().get()))));
         }
         for (int attempt = 0; !isAttached() && (isMisplaced(operation) || !isAttached()); attempt++) {
-            if (attempt == 1) {
+            if (pendingRestore()
+                    .filter(restore -> confirms.test(restore, operation))
+                    .isPresent()) {
+                write(operation, write -> {
+                    var _ = write.delete(ReplicaSet.CONFIG, PendingRestore.ID);
+                });
+                continue;
+            }
+            if (attempt == WARNING_ATTEMPT) {
                 LogEvent.log(LOG.atWarn(), 20_000_910, "{reason}", detachedMessage());
             }
-            operation.sleep(Duration.ofSeconds(1));
+            operation.sleep(POLL_INTERVAL);
         }
     }
 
@@ -222,7 +242,7 @@ public final class SetIdentity {
                 return;
             }
             originalHosts().forEach(host -> checkNotPrimary(host, operation));
-            KnownSet known = misplaced
+            KnownSet known = misplaced || set.known().isEmpty()
                     ? aloneHere(set.config().orElseThrow())
                     : set.known().orElseThrow();
             SetConfig config = known.config()
@@ -230,6 +250,7 @@ public final class SetIdentity {
             write(operation, write -> {
                 write.put(ReplicaSet.CONFIG, new KnownSet(config, known.ids()).toBson());
                 var _ = write.delete(ReplicaSet.CONFIG, DETACHED);
+                var _ = write.delete(ReplicaSet.CONFIG, PendingRestore.ID);
             });
             LogEvent.log(LOG.atWarn(), 20_000_912, "Replica set {replicaSet} has rejoined its cluster", set.name());
             set.group().tell();

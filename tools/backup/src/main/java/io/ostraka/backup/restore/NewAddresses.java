@@ -6,6 +6,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.OfflineMember;
+import io.ostraka.node.set.PendingRestore;
 import io.ostraka.node.set.RestoredName;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** Replaces every stored address, so that a restored cluster never contacts the original one. */
@@ -73,7 +75,7 @@ final class NewAddresses {
                         .allMatch(part -> part.shard().equals(part.replicaSet()) && names.contains(part.shard()));
     }
 
-    void store(Manifest.Part part, OfflineMember member) {
+    void store(Manifest.Part part, BsonTimestamp time, OfflineMember member) {
         member.resetReplicaSet();
         if (!manifest.isSharded()) {
             return;
@@ -83,6 +85,15 @@ final class NewAddresses {
         member.write(
                 Catalog.SET_CONFIG,
                 write -> write.put(Catalog.SET_CONFIG, RestoredName.document(part.replicaSet(), names)));
+        List<String> peers = manifest.parts().stream()
+                .filter(other -> isConfig(other) != isConfig(part))
+                .map(other -> host(other.replicaSet()))
+                .toList();
+        if (!isEmbedded() && !peers.isEmpty()) {
+            member.write(
+                    Catalog.SET_CONFIG,
+                    write -> write.put(Catalog.SET_CONFIG, new PendingRestore(part.shard(), time, peers).toBson()));
+        }
         member.write(
                 VERSIONS,
                 write -> StoredRows.get(write.view(), VERSIONS, ShardIdentity.ID)

@@ -157,7 +157,7 @@ public final class RestoreJob {
                         OfflineMember member = new OfflineMember(folder, resources)) {
                     replay(part, member);
                     member.finishReplay();
-                    addresses.store(part, member);
+                    addresses.store(part, time, member);
                     inspect(part, member);
                 }
             });

@@ -1,0 +1,40 @@
+package io.ostraka.node.set;
+
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps a restored shard or config server detached until it has confirmed that the rest of its cluster was restored too.
+ *
+ * @param time the cluster time to which it was restored
+ * @param peers the address of the config server for a shard, and those of the shards for the config server
+ */
+@NullMarked
+public record PendingRestore(String shard, BsonTimestamp time, List<String> peers) {
+    /** The field in which a member's status reports {@link #time}. */
+    public static final String STATUS_FIELD = "pendingRestore";
+
+    static final BsonString ID = new BsonString("pendingRestore");
+
+    static PendingRestore of(BsonDocument stored) {
+        return new PendingRestore(
+                stored.getString("shard").getValue(),
+                stored.getTimestamp("time"),
+                stored.getArray("peers").stream()
+                        .map(peer -> peer.asString().getValue())
+                        .toList());
+    }
+
+    public BsonDocument toBson() {
+        return new BsonDocument("_id", ID)
+                .append("shard", new BsonString(shard))
+                .append("time", time)
+                .append(
+                        "peers",
+                        new BsonArray(peers.stream().map(BsonString::new).toList()));
+    }
+}
