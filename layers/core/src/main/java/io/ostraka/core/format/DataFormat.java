@@ -29,6 +29,8 @@ public enum DataFormat {
     SPLIT_CATCH_UP(6),
     /** Recipients fetch the overflow results of a session record separately. */
     SPLIT_SESSION_RECORDS(6),
+    /** Earlier releases would run a restored replica set without confirming it, and an upgrade would then detach it. */
+    PENDING_RESTORE(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */
     VERSIONED_PROPOSALS(6);
 

@@ -19,6 +19,12 @@ public record PendingRestore(String shard, BsonTimestamp time, List<String> peer
     public static final String STATUS_FIELD = "pendingRestore";
 
     static final BsonString ID = new BsonString("pendingRestore");
+    static final BsonString TIME_ID = new BsonString("restoreTime");
+
+    /** Returns the document with which a config server admits the shards of its restore, until an operator rejoins it. */
+    public static BsonDocument timeDocument(BsonTimestamp time) {
+        return new BsonDocument("_id", TIME_ID).append("time", time);
+    }
 
     static PendingRestore of(BsonDocument stored) {
         return new PendingRestore(

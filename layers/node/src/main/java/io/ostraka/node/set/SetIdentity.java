@@ -251,6 +251,7 @@ public final class SetIdentity {
                 write.put(ReplicaSet.CONFIG, new KnownSet(config, known.ids()).toBson());
                 var _ = write.delete(ReplicaSet.CONFIG, DETACHED);
                 var _ = write.delete(ReplicaSet.CONFIG, PendingRestore.ID);
+                var _ = write.delete(ReplicaSet.CONFIG, PendingRestore.TIME_ID);
             });
             LogEvent.log(LOG.atWarn(), 20_000_912, "Replica set {replicaSet} has rejoined its cluster", set.name());
             set.group().tell();

@@ -6,30 +6,40 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.AsCluster;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.PendingRestore;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores one replica set at its address in a running cluster. */
 class PartialRestoreTest {
-    private static final List<String> SETS = List.of("config", "shard0");
+    private static final List<String> SETS = List.of("config", "shard0", "shard1");
 
     @TempDir
     Path directory;
@@ -37,6 +47,7 @@ class PartialRestoreTest {
     private final int port;
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private final Map<String, MemberProcess> members = new HashMap<>();
+    private int shardCount;
 
     PartialRestoreTest() throws IOException {
         port = ChildProcess.freePorts(SETS.size());
@@ -51,12 +62,8 @@ class PartialRestoreTest {
     @ParameterizedTest
     @ValueSource(strings = {"shard0", "config"})
     void itServesRoutersOnlyAfterAnOperatorRejoinsIt(String set) throws IOException {
-        try (EmbeddedCluster original = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
-                MongoClient client = MongoClients.create(original.connectionString())) {
-            client.getDatabase("d").getCollection("c").insertOne(new Document());
-            ToolRun.succeeds("backup", "--uri", original.connectionString(), "--to", directory.resolve("archive"));
-        }
-        for (String each : SETS) {
+        backUp(1);
+        for (String each : SETS.subList(0, 2)) {
             restoreAndStart(each, "first-" + each);
         }
         try (RouterProcess router =
@@ -84,20 +91,69 @@ class PartialRestoreTest {
         }
     }
 
+    @Test
+    void aLateShardIsAdmittedOnlyByAConfigServerOfTheSameRestore() throws IOException {
+        backUp(2);
+        restoreAndStart("config", "first-config");
+        BsonTimestamp time = pendingRestore("config").getTimestamp("time");
+        restoreAndStart("shard0", "first-shard0");
+        Awaiting.await(() -> pendingRestore("shard0") == null);
+        assertThat(admitsLateShard(time)).isTrue();
+        assertThat(admitsLateShard(new BsonTimestamp(time.getValue() - 1))).isFalse();
+
+        members.remove("config").close();
+        restoreAndStart("config", "second");
+        try (MongoClient direct = MongoClients.create("mongodb://" + host("config"))) {
+            new Admin(direct).run("{rejoinCluster: 1, force: true}");
+        }
+        assertThat(admitsLateShard(time)).isFalse();
+    }
+
+    @Test
+    void dataThatThePreviousReleaseCanRunIsNotDetached() throws IOException {
+        shardCount = 2;
+        UndoDdlTest.extractPreviousArchive(directory);
+        restoreAndStart("config", "first");
+        assertThat(pendingRestore("config")).isNull();
+    }
+
+    private BsonDocument pendingRestore(String set) {
+        try (MongoClient direct = MongoClients.create("mongodb://" + host(set))) {
+            return direct.getDatabase("admin")
+                    .getCollection("system.replset", BsonDocument.class)
+                    .find(new Document("_id", "pendingRestore"))
+                    .first();
+        }
+    }
+
+    private boolean admitsLateShard(BsonTimestamp time) {
+        try (AsCluster shard = new AsCluster()) {
+            return new RestoreCheck(shard.client())
+                    .confirms(
+                            new PendingRestore("shard1", time, List.of(host("config"))),
+                            Operation.ofProcess("test", "admin", Deadline.never(Clock.SYSTEM)));
+        }
+    }
+
+    private void backUp(int shards) throws IOException {
+        shardCount = shards;
+        try (EmbeddedCluster original = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(shards));
+                MongoClient client = MongoClients.create(original.connectionString())) {
+            client.getDatabase("d").getCollection("c").insertOne(new Document());
+            ToolRun.succeeds("backup", "--uri", original.connectionString(), "--to", directory.resolve("archive"));
+        }
+    }
+
     private String host(String set) {
         return "127.0.0.1:" + (port + SETS.indexOf(set));
     }
 
     private void restoreAndStart(String set, String name) throws IOException {
         Path target = directory.resolve(name);
-        ToolRun.succeeds(
-                "restore",
-                "--from",
-                directory.resolve("archive"),
-                "--to",
-                target,
-                "--host=config=" + host("config"),
-                "--host=shard0=" + host("shard0"));
+        List<Object> arguments =
+                new ArrayList<>(List.of("restore", "--from", directory.resolve("archive"), "--to", target));
+        SETS.subList(0, shardCount + 1).forEach(each -> arguments.add("--host=" + each + "=" + host(each)));
+        ToolRun.succeeds(arguments.toArray());
         members.put(
                 set,
                 InProcess.start(

@@ -285,6 +285,15 @@ class UndoDdlTest {
     /** The fixture holds the same mistakes, and their event times in {@code events.txt}. */
     @Test
     void anArchiveOfThePreviousReleaseIsRestoredToBeforeEachOperation() throws IOException {
+        extractPreviousArchive(directory);
+        check(
+                Files.readAllLines(directory.resolve("events.txt")).stream()
+                        .map(line -> TimeRange.parse(line).first())
+                        .toList(),
+                0);
+    }
+
+    static void extractPreviousArchive(Path directory) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(UndoDdlTest.class.getResourceAsStream("format5-archive.zip"))) {
             for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
@@ -292,11 +301,6 @@ class UndoDdlTest {
                 Files.copy(zip, file);
             }
         }
-        check(
-                Files.readAllLines(directory.resolve("events.txt")).stream()
-                        .map(line -> TimeRange.parse(line).first())
-                        .toList(),
-                0);
     }
 
     /** Checks the list and restores around each mistake; in the default suite, around {@code sample} only. */

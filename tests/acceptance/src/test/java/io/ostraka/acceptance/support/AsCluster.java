@@ -56,6 +56,10 @@ public final class AsCluster implements AutoCloseable {
                 .toBson();
     }
 
+    public ClusterClient client() {
+        return client;
+    }
+
     @Override
     public void close() {
         client.close();

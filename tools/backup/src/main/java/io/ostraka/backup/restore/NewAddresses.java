@@ -2,12 +2,14 @@ package io.ostraka.backup.restore;
 
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.set.PendingRestore;
 import io.ostraka.node.set.RestoredName;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ShardIdentity;
@@ -89,7 +91,9 @@ final class NewAddresses {
                 .filter(other -> isConfig(other) != isConfig(part))
                 .map(other -> host(other.replicaSet()))
                 .toList();
-        if (!isEmbedded() && !peers.isEmpty()) {
+        if (!isEmbedded()
+                && !peers.isEmpty()
+                && DataFormat.PENDING_RESTORE.isAllowedIn(StoredFormat.read(member.views()))) {
             member.write(
                     Catalog.SET_CONFIG,
                     write -> write.put(Catalog.SET_CONFIG, new PendingRestore(part.shard(), time, peers).toBson()));
@@ -101,6 +105,7 @@ final class NewAddresses {
                         .ifPresent(old -> write.put(
                                 VERSIONS, new ShardIdentity(old.shard(), old.clusterId(), configServers()).toBson())));
         if (isConfig(part)) {
+            member.write(Catalog.SET_CONFIG, write -> write.put(Catalog.SET_CONFIG, PendingRestore.timeDocument(time)));
             member.write(
                     ROUTERS,
                     write -> StoredRows.all(write.view(), ROUTERS).forEach(router -> {

@@ -3,7 +3,9 @@ package io.ostraka.sharding.config.shards;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.set.MemberRequests;
 import io.ostraka.node.set.PendingRestore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -13,17 +15,19 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Confirms a {@link PendingRestore}: first on the config server, which then lets the shards confirm theirs. */
 @NullMarked
 public record RestoreCheck(ClusterClient client) {
     private static final long REQUEST_TIMEOUT_MILLIS = 5_000;
+    private static final Namespace SHARDS = new Namespace("config", ClusterCatalog.SHARDS);
 
     public boolean confirms(PendingRestore restore, Operation operation) {
         return restore.shard().equals(ShardId.CONFIG.name())
                 ? shardsWereRestored(restore, operation)
-                : isUnbound(restore, operation);
+                : configWasRestored(restore, operation) && isUnbound(restore, operation);
     }
 
     /** One shard is enough, because an operator may start only those that hold a lost collection. */
@@ -36,14 +40,27 @@ public record RestoreCheck(ClusterClient client) {
                 && replies.stream().allMatch(status -> restore.time().equals(status.get(PendingRestore.STATUS_FIELD)));
     }
 
+    private boolean configWasRestored(PendingRestore restore, Operation operation) {
+        return findOnConfig(restore, Catalog.SET_CONFIG, PendingRestore.timeDocument(restore.time()), operation)
+                .isPresent();
+    }
+
     /** A restore unbinds every shard, and a shard that has run since is bound again. */
     private boolean isUnbound(PendingRestore restore, Operation operation) {
-        BsonDocument request = new BsonDocument("find", new BsonString(ClusterCatalog.SHARDS))
-                .append("filter", new BsonDocument("_id", new BsonString(restore.shard())))
+        return findOnConfig(restore, SHARDS, new BsonDocument("_id", new BsonString(restore.shard())), operation)
+                .filter(row -> ShardRow.of(row).replicaSetId().isEmpty())
+                .isPresent();
+    }
+
+    private Optional<BsonDocument> findOnConfig(
+            PendingRestore restore, Namespace namespace, BsonDocument filter, Operation operation) {
+        BsonDocument request = new BsonDocument("find", new BsonString(namespace.collection()))
+                .append("filter", filter)
                 .append("$readPreference", new BsonDocument("mode", new BsonString("primaryPreferred")));
-        return call(restore.peers().getFirst(), "config", request, operation).stream()
-                .flatMap(reply -> reply.getDocument("cursor").getArray("firstBatch").stream())
-                .anyMatch(row -> ShardRow.of(row.asDocument()).replicaSetId().isEmpty());
+        return call(restore.peers().getFirst(), namespace.database(), request, operation)
+                .flatMap(reply -> reply.getDocument("cursor").getArray("firstBatch").stream()
+                        .findFirst())
+                .map(BsonValue::asDocument);
     }
 
     private Optional<BsonDocument> call(String host, String database, BsonDocument request, Operation operation) {
