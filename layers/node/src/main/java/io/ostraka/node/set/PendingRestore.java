@@ -12,9 +12,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param time the cluster time to which it was restored
  * @param peers the address of the config server for a shard, and those of the shards for the config server
+ * @param reused the peers that have an address of the original cluster, where an original shard could start later
  */
 @NullMarked
-public record PendingRestore(String shard, BsonTimestamp time, List<String> peers) {
+public record PendingRestore(String shard, BsonTimestamp time, List<String> peers, List<String> reused) {
     /** The field in which a member's status reports {@link #time}. */
     public static final String STATUS_FIELD = "pendingRestore";
 
@@ -30,9 +31,14 @@ public record PendingRestore(String shard, BsonTimestamp time, List<String> peer
         return new PendingRestore(
                 stored.getString("shard").getValue(),
                 stored.getTimestamp("time"),
-                stored.getArray("peers").stream()
-                        .map(peer -> peer.asString().getValue())
-                        .toList());
+                hosts(stored, "peers"),
+                hosts(stored, "reused"));
+    }
+
+    private static List<String> hosts(BsonDocument stored, String field) {
+        return stored.getArray(field).stream()
+                .map(host -> host.asString().getValue())
+                .toList();
     }
 
     public BsonDocument toBson() {
@@ -41,6 +47,9 @@ public record PendingRestore(String shard, BsonTimestamp time, List<String> peer
                 .append("time", time)
                 .append(
                         "peers",
-                        new BsonArray(peers.stream().map(BsonString::new).toList()));
+                        new BsonArray(peers.stream().map(BsonString::new).toList()))
+                .append(
+                        "reused",
+                        new BsonArray(reused.stream().map(BsonString::new).toList()));
     }
 }

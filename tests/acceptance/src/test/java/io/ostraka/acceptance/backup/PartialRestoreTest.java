@@ -22,6 +22,7 @@ import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,7 @@ class PartialRestoreTest {
         for (String each : SETS.subList(0, 2)) {
             restoreAndStart(each, "first-" + each);
         }
+        Awaiting.await(() -> pendingRestore("shard0") == null);
         try (RouterProcess router =
                         RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + host("config"));
                 MongoClient client = MongoClients.create("mongodb://" + router.address() + "/?retryReads=false")) {
@@ -110,6 +113,35 @@ class PartialRestoreTest {
     }
 
     @Test
+    @Tag("long")
+    void theConfigServerWaitsForEveryShardAtAnOriginalAddress() throws IOException {
+        backUp(2);
+        for (String set : SETS) {
+            restoreAndStart(set, "first-" + set);
+        }
+        Awaiting.await(() -> SETS.stream().allMatch(set -> pendingRestore(set) == null));
+        Files.move(directory.resolve("archive"), directory.resolve("earlier"));
+        try (RouterProcess router =
+                RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + host("config"))) {
+            ToolRun.succeeds("backup", "--uri", "mongodb://" + router.address(), "--to", directory.resolve("archive"));
+        }
+        SETS.forEach(set -> members.remove(set).close());
+
+        restoreAndStart("shard0", "second-shard0");
+        restoreAndStart("config", "second-config");
+        try (RouterProcess router =
+                        RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + host("config"));
+                MongoClient client = MongoClients.create("mongodb://" + router.address() + "/?retryReads=false")) {
+            assertThatThrownBy(new Admin(client).config("shards")::countDocuments)
+                    .hasMessageContaining("was restored");
+            restoreAndStart("shard1", "second-shard1");
+            Awaiting.await(() -> SETS.stream().allMatch(set -> pendingRestore(set) == null));
+            assertThat(client.getDatabase("d").getCollection("c").countDocuments())
+                    .isOne();
+        }
+    }
+
+    @Test
     void dataThatThePreviousReleaseCanRunIsNotDetached() throws IOException {
         shardCount = 2;
         UndoDdlTest.extractPreviousArchive(directory);
@@ -130,7 +162,7 @@ class PartialRestoreTest {
         try (AsCluster shard = new AsCluster()) {
             return new RestoreCheck(shard.client())
                     .confirms(
-                            new PendingRestore("shard1", time, List.of(host("config"))),
+                            new PendingRestore("shard1", time, List.of(host("config")), List.of()),
                             Operation.ofProcess("test", "admin", Deadline.never(Clock.SYSTEM)));
         }
     }

@@ -10,10 +10,13 @@ import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.set.PendingRestore;
 import io.ostraka.node.set.RestoredName;
 import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +99,14 @@ final class NewAddresses {
                 && DataFormat.PENDING_RESTORE.isAllowedIn(StoredFormat.read(member.views()))) {
             member.write(
                     Catalog.SET_CONFIG,
-                    write -> write.put(Catalog.SET_CONFIG, new PendingRestore(part.shard(), time, peers).toBson()));
+                    write -> write.put(
+                            Catalog.SET_CONFIG,
+                            new PendingRestore(
+                                            part.shard(),
+                                            time,
+                                            peers,
+                                            isConfig(part) ? reused(peers, write.view()) : List.of())
+                                    .toBson()));
         }
         member.write(
                 VERSIONS,
@@ -123,6 +133,17 @@ final class NewAddresses {
                 }
             });
         }
+    }
+
+    /** Returns the peers that resolve to the address of an original shard. */
+    private static List<String> reused(List<String> peers, View view) {
+        Set<String> original = StoredRows.all(view, SHARDS).stream()
+                .flatMap(row -> ReplicaSetClient.hostsOf(ShardRow.of(row).connectionString()).stream())
+                .collect(Collectors.toSet());
+        return peers.stream()
+                .filter(peer -> original.contains(peer)
+                        || original.stream().anyMatch(host -> HostAddresses.areAliases(host, peer)))
+                .toList();
     }
 
     /** Returns the commands that start the restored deployment. */

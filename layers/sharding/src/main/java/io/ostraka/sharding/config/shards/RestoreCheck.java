@@ -11,7 +11,6 @@ import io.ostraka.node.set.PendingRestore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.wire.client.ClusterClient;
-import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -30,14 +29,20 @@ public record RestoreCheck(ClusterClient client) {
                 : configWasRestored(restore, operation) && isUnbound(restore, operation);
     }
 
-    /** One shard is enough, because an operator may start only those that hold a lost collection. */
+    /** Shards at new addresses may be absent, because an operator may start only those that hold a lost collection. */
     private boolean shardsWereRestored(PendingRestore restore, Operation operation) {
         BsonDocument request = new MemberRequests.MemberStatusRequest(Optional.empty()).toBson();
-        List<BsonDocument> replies = restore.peers().stream()
-                .flatMap(host -> call(host, "admin", request, operation).stream())
-                .toList();
-        return !replies.isEmpty()
-                && replies.stream().allMatch(status -> restore.time().equals(status.get(PendingRestore.STATUS_FIELD)));
+        boolean found = false;
+        for (String host : restore.peers()) {
+            Optional<BsonDocument> status = call(host, "admin", request, operation);
+            boolean acceptable = status.map(reply -> restore.time().equals(reply.get(PendingRestore.STATUS_FIELD)))
+                    .orElse(!restore.reused().contains(host));
+            if (!acceptable) {
+                return false;
+            }
+            found |= status.isPresent();
+        }
+        return found;
     }
 
     private boolean configWasRestored(PendingRestore restore, Operation operation) {
