@@ -1,5 +1,6 @@
 package io.ostraka.storage.directory;
 
+import io.ostraka.core.file.Directories;
 import io.ostraka.storage.Rows;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -11,13 +12,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ public final class SpillFolder implements AutoCloseable {
     public static final long BYTES_MAX = 16L << 30;
 
     private static final String NAME = "spill";
+    private static final String FILE_NAMES = "(run|rows)-\\d+";
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path path;
@@ -55,15 +59,15 @@ public final class SpillFolder implements AutoCloseable {
         return folder;
     }
 
+    /** Deletes only temporary files, because an operator may have linked or mounted another directory here. */
     private void empty() {
-        if (!Files.isDirectory(path)) {
-            return;
-        }
-        try (Stream<Path> left = Files.list(path)) {
-            for (Path file : left.toList()) {
+        try {
+            for (Path file : Directories.list(path, FILE_NAMES)) {
                 Files.deleteIfExists(file);
             }
-            Files.deleteIfExists(path);
+            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                var _ = path.toFile().delete();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -110,12 +114,23 @@ public final class SpillFolder implements AutoCloseable {
 
     private void delete(Path file, long size) {
         try {
-            if (Files.deleteIfExists(file)) {
-                bytes.addAndGet(-size);
-            }
+            bytes.addAndGet(-size);
+            Files.deleteIfExists(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Inverted, so that zeroed bytes are not a valid empty row. */
+    private static int checksum(byte[] row) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(row);
+        return ~(int) checksum.getValue();
+    }
+
+    private static UncheckedIOException damaged(Path file) {
+        return new UncheckedIOException(
+                new IOException("Temporary file " + file + " is truncated or corrupt. Repeat the operation."));
     }
 
     /** A file being written. */
@@ -138,13 +153,13 @@ public final class SpillFolder implements AutoCloseable {
          * @return false if the folder is full: nothing was added then
          */
         public boolean add(byte[] row) {
-            long more = Integer.BYTES + (long) row.length;
+            long more = HEADER_BYTES + (long) row.length;
             if (!take(more)) {
                 return false;
             }
             size += more;
             try {
-                out.writeInt(row.length);
+                out.writeLong((long) checksum(row) << Integer.SIZE | row.length);
                 out.write(row);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -186,6 +201,7 @@ public final class SpillFolder implements AutoCloseable {
         private final FileChannel channel;
         private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
         private long written;
+        private boolean closed;
         private long size;
 
         private Rows(Path file) throws IOException {
@@ -200,19 +216,21 @@ public final class SpillFolder implements AutoCloseable {
          * @return where it is; nothing if the folder is full
          */
         public OptionalLong add(byte[] row) {
-            if (!take(row.length)) {
+            int length = row.length + Integer.BYTES;
+            if (!take(length)) {
                 return OptionalLong.empty();
             }
             long place = size << LENGTH_BITS | row.length;
-            size += row.length;
-            if (row.length > unwritten.remaining()) {
+            size += length;
+            if (length > unwritten.remaining()) {
                 flush();
             }
-            if (row.length > unwritten.capacity()) {
+            if (length > unwritten.capacity()) {
                 write(ByteBuffer.wrap(row));
             } else {
                 unwritten.put(row);
             }
+            unwritten.putInt(checksum(row));
             return OptionalLong.of(place);
         }
 
@@ -233,7 +251,8 @@ public final class SpillFolder implements AutoCloseable {
 
         /** @param place as {@link #add} has given it */
         public byte[] get(long place) {
-            ByteBuffer row = ByteBuffer.allocate((int) (place & (1L << LENGTH_BITS) - 1));
+            byte[] value = new byte[(int) (place & (1L << LENGTH_BITS) - 1)];
+            ByteBuffer row = ByteBuffer.allocate(value.length + Integer.BYTES);
             long at = place >>> LENGTH_BITS;
             if (at + row.capacity() > written) {
                 flush();
@@ -241,17 +260,24 @@ public final class SpillFolder implements AutoCloseable {
             try {
                 while (row.hasRemaining()) {
                     if (channel.read(row, at + row.position()) < 0) {
-                        throw new EOFException(file + " is shorter than what was written to it");
+                        throw damaged(file);
                     }
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return row.array();
+            if (row.flip().get(value).getInt() != checksum(value)) {
+                throw damaged(file);
+            }
+            return value;
         }
 
         @Override
         public void close() {
+            if (closed) {
+                return;
+            }
+            closed = true;
             try (channel) {
                 delete(file, size);
             } catch (IOException e) {
@@ -264,6 +290,8 @@ public final class SpillFolder implements AutoCloseable {
     public final class Reader implements AutoCloseable {
         private final Path file;
         private final long size;
+        private long position;
+        private boolean closed;
 
         /** Opened by the first read: every connection can have a waiting file, and the store fails without free descriptors. */
         private @Nullable DataInputStream in;
@@ -275,15 +303,27 @@ public final class SpillFolder implements AutoCloseable {
 
         /** The next row, or nothing at the end. */
         public Optional<byte[]> next() {
+            if (position == size) {
+                return Optional.empty();
+            }
             try {
                 if (in == null) {
                     in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
                 }
-                byte[] row = new byte[in.readInt()];
+                long header = in.readLong();
+                int length = (int) header;
+                if (length < 0 || length > size - position - HEADER_BYTES) {
+                    throw damaged(file);
+                }
+                byte[] row = new byte[length];
                 in.readFully(row);
+                if ((int) (header >> Integer.SIZE) != checksum(row)) {
+                    throw damaged(file);
+                }
+                position += HEADER_BYTES + length;
                 return Optional.of(row);
-            } catch (EOFException end) {
-                return Optional.empty();
+            } catch (EOFException _) {
+                throw damaged(file);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -291,6 +331,10 @@ public final class SpillFolder implements AutoCloseable {
 
         @Override
         public void close() {
+            if (closed) {
+                return;
+            }
+            closed = true;
             try (DataInputStream _ = in) {
                 delete(file, size);
             } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.ostraka.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
@@ -73,6 +74,47 @@ class SpillFolderTest {
             assertThat(folder.bytes()).isZero();
             assertThat(spill()).isEmptyDirectory();
         }
+    }
+
+    @Test
+    void truncatedOrZeroedFilesFailAndAreNamed() throws IOException {
+        for (int zeros : new int[] {0, 200_000}) {
+            try (SpillFolder folder = SpillFolder.open(data, 1_000_000);
+                    SpillFolder.Writer writer = folder.begin();
+                    SpillFolder.Rows rows = folder.rows()) {
+                assertThat(writer.add(row(200))).isTrue();
+                long position = rows.add(row(200)).orElseThrow();
+                try (SpillFolder.Reader reader = writer.end()) {
+                    Files.write(spill().resolve("run-1"), new byte[zeros]);
+                    Files.write(spill().resolve("rows-2"), new byte[zeros]);
+                    assertThatThrownBy(reader::next).hasMessageContaining("run-1");
+                    assertThatThrownBy(() -> rows.get(position)).hasMessageContaining("rows-2");
+                }
+            }
+        }
+    }
+
+    @Test
+    void deletedFileReleasesItsBytesOnce() throws IOException {
+        try (SpillFolder folder = SpillFolder.open(data, 1_000)) {
+            SpillFolder.Writer writer = folder.begin();
+            assertThat(writer.add(row(1))).isTrue();
+            SpillFolder.Reader reader = writer.end();
+            Files.delete(spill().resolve("run-1"));
+            reader.close();
+            reader.close();
+            assertThat(folder.bytes()).isZero();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void linkedDirectoryKeepsOtherFiles(@TempDir Path other) throws IOException {
+        Files.createSymbolicLink(spill(), other);
+        Files.createFile(other.resolve("dump.archive"));
+        Files.createFile(other.resolve("run-1"));
+        SpillFolder.open(data, 1_000).close();
+        assertThat(spill().toFile().list()).containsExactly("dump.archive");
     }
 
     private static byte[] row(int number) {
