@@ -32,6 +32,9 @@ final class StepRunner {
             DdlRequests.RenameCollectionRequest.NAME,
             DdlRequests.RefreshPlacementRequest.NAME);
 
+    /** An internal error that repeats, as a damaged file does, rejects the step. */
+    private static final int MAX_INTERNAL_ERRORS = 5;
+
     private final ShardCaller shards;
     private final Clock clock;
     private final CoordinatorDriver.Limits limits;
@@ -100,6 +103,7 @@ final class StepRunner {
 
     private BsonDocument callUntilAnswered(ShardId shard, BsonDocument command, BooleanSupplier retries) {
         Backoff backoff = new Backoff();
+        int internalErrors = 0;
         while (true) {
             try {
                 // A step can build or scan an index. Heartbeats detect a shard that has failed.
@@ -109,7 +113,8 @@ final class StepRunner {
                 if (e.code() == ErrorCode.SHARD_NOT_FOUND && SKIPPED_ON_REMOVED_SHARD.contains(command.getFirstKey())) {
                     return new BsonDocument();
                 }
-                if (!retries.getAsBoolean()) {
+                internalErrors = e.code() == ErrorCode.INTERNAL_ERROR ? internalErrors + 1 : 0;
+                if (internalErrors == MAX_INTERNAL_ERRORS || !retries.getAsBoolean()) {
                     throw e;
                 }
                 if (e.code() == ErrorCode.LOCK_TIMEOUT) {

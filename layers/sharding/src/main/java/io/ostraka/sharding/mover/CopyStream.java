@@ -117,7 +117,12 @@ public abstract class CopyStream {
                     return;
                 }
                 if (!isRetryable(e)) {
-                    failed(e);
+                    // Donors and coordinators would restart the copy after an InternalError.
+                    failed(
+                            e.code() == ErrorCode.INTERNAL_ERROR
+                                    ? ErrorCode.OPERATION_FAILED.because(
+                                            "Copying from the donor failed repeatedly: %s", e.getMessage())
+                                    : e);
                     return;
                 }
                 failures++;
