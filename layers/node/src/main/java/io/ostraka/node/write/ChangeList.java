@@ -75,6 +75,7 @@ public final class ChangeList {
     private boolean ofTransaction;
     private boolean addsUserData;
     private boolean addsMetadata;
+    private boolean addsPreImages;
     private boolean ofServer;
     private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
@@ -140,6 +141,11 @@ public final class ChangeList {
         return addsUserData || (addsMetadata && !ofServer);
     }
 
+    /** Whether the oplog gets copies of changed documents, so that even a deletion takes disk space. */
+    boolean addsPreImages() {
+        return addsPreImages;
+    }
+
     /** Declares that the writes to {@code admin} and {@code config} are the server's own. */
     void markOfServer() {
         ofServer = true;
@@ -148,6 +154,7 @@ public final class ChangeList {
     /** Declares that this list stores the changes of another. */
     public void carries(ChangeList other) {
         addsUserData |= other.needsDiskSpace();
+        addsPreImages |= other.addsPreImages;
         carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
@@ -499,6 +506,7 @@ public final class ChangeList {
         Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
         boolean keeps = collection.preImages() || collection.showsPreImages();
         Optional<RawDocument> image = keeps ? before : Optional.empty();
+        addsPreImages |= image.isPresent();
         bytes += 128
                 + image.map(RawDocument::size).orElse(0)
                 + update.map(RawDocument::size).orElse(0);

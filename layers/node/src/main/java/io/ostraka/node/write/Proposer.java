@@ -208,6 +208,8 @@ public final class Proposer {
     private byte[] encode(ChangeList changes) {
         if (changes.needsDiskSpace()) {
             reserve.admit(changes.diskBytes(), pendingDiskBytes());
+        } else if (changes.addsPreImages()) {
+            reserve.admitPreImages(changes.diskBytes(), pendingDiskBytes());
         }
         return changes.encode(reading());
     }

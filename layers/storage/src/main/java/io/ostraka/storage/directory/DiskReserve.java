@@ -130,18 +130,29 @@ public final class DiskReserve {
     public void admit(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         check();
+        checkFits(pendingBytes, "write less at once");
+    }
+
+    /** Admits a deletion that stores pre-images, or throws OutOfDiskSpace. It may use half of the reserve. */
+    public void admitPreImages(long bytes, long pendingBytes) {
+        admittedBytes.addAndGet(bytes);
+        var _ = sample();
+        checkFits(pendingBytes, "disable changeStreamPreAndPostImages before deleting");
+    }
+
+    private void checkFits(long pendingBytes, String alternative) {
         long shared = pendingBytes < LARGE_WRITE_BYTES ? 0 : processPendingBytes.getAsLong();
         long needed = COPIES * Math.max(pendingBytes, shared) + bytes() / 2;
         if (sample.freeBytes() < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "The write needs %d bytes of free disk space, but only %d are available. Free some space, or write less at once.",
-                    needed, sample.freeBytes());
+                    "The write needs %d bytes of free disk space, but only %d are available. Free some space, or %s.",
+                    needed, sample.freeBytes(), alternative);
         }
         Capacity limit = majority;
         if (pendingBytes > limit.bytes()) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "Pending writes total %d bytes, but the disk of %s has room for only %d. Free some space, or write less at once.",
-                    pendingBytes, limit.host(), limit.bytes());
+                    "Pending writes total %d bytes, but the disk of %s has room for only %d. Free some space, or %s.",
+                    pendingBytes, limit.host(), limit.bytes(), alternative);
         }
     }
 

@@ -90,6 +90,21 @@ class DiskSpaceTest {
         assertThat(client.getDatabase("d").listCollectionNames()).isEmpty();
     }
 
+    @Test
+    void preImagesOfDeletesCannotFillTheDisk() {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        MongoDatabase database = node.client().getDatabase("d");
+        MongoCollection<Document> data = data(node.client());
+        database.runCommand(Document.parse("{create: 'c', changeStreamPreAndPostImages: {enabled: true}}"));
+        data.insertMany(documents(0, 10, 10));
+        node.admin().run(FULL);
+
+        assertThatThrownBy(() -> data.deleteMany(new Document()))
+                .hasMessageContaining("disable changeStreamPreAndPostImages");
+        database.runCommand(Document.parse("{collMod: 'c', changeStreamPreAndPostImages: {enabled: false}}"));
+        assertThat(data.deleteMany(new Document()).getDeletedCount()).isEqualTo(10);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, true", "1, false", "2, true"})
     void deletedDataLeavesAFullDisk(int size, boolean drop) {
