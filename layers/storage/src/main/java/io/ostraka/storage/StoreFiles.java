@@ -3,6 +3,7 @@ package io.ostraka.storage;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
@@ -222,8 +223,7 @@ public final class StoreFiles {
     }
 
     long freeBytes() {
-        // The store's own directory is missing for a moment while a checkpoint replaces it.
-        return directory().resolveSibling(".").toFile().getUsableSpace();
+        return DataFolder.freeBytes(directory().resolveSibling("."));
     }
 
     private long freeAfterFlush() {

@@ -504,7 +504,8 @@ public final class ChangeList {
             Optional<RawDocument> update) {
         markStep();
         Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
-        boolean keeps = collection.preImages() || collection.showsPreImages();
+        // Change streams skip a migration's writes, and a range deletion must not need disk space.
+        boolean keeps = collection.preImages() || (collection.showsPreImages() && !moved);
         Optional<RawDocument> image = keeps ? before : Optional.empty();
         addsPreImages |= image.isPresent();
         bytes += 128

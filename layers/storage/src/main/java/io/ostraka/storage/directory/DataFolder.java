@@ -4,6 +4,7 @@ import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.PrivateFiles;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageResources;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -226,16 +228,28 @@ public final class DataFolder implements AutoCloseable {
     public Disk disk() {
         try {
             FileStore store = Files.getFileStore(path);
-            return new Disk(
-                    store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace(), store.getUsableSpace());
+            return new Disk(store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace(), freeBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Free bytes on the disk of this folder. */
     public long freeBytes() {
-        return path.toFile().getUsableSpace();
+        return freeBytes(path);
+    }
+
+    /** Returns the least free space of a data directory, its store and its Raft log, which an operator may have linked or mounted elsewhere. */
+    public static long freeBytes(Path directory) {
+        long least = directory.toFile().getUsableSpace();
+        for (String name : List.of("db", "raft")) {
+            File child = directory.resolve(name).toFile();
+            // A missing directory reports no space, and a checkpoint can replace the store at any time.
+            long free = child.exists() ? child.getUsableSpace() : least;
+            if (free > 0 || child.exists()) {
+                least = Math.min(least, free);
+            }
+        }
+        return least;
     }
 
     @Override

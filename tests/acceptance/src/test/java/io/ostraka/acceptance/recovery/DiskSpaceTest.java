@@ -8,13 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.view.View;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,6 +92,29 @@ class DiskSpaceTest {
         assertThat(data(client).countDocuments()).isEqualTo(9);
         data(client).drop();
         assertThat(client.getDatabase("d").listCollectionNames()).isEmpty();
+    }
+
+    @Test
+    void aRangeDeletionStoresNoPreImages() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            client.getDatabase("d")
+                    .runCommand(Document.parse("{create: 'c', changeStreamPreAndPostImages: {enabled: true}}"));
+            admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+            data(client).insertMany(documents(0, 10, 10));
+            String host = admin.config("shards")
+                    .find(new Document("_id", "shard0"))
+                    .first()
+                    .getString("host");
+            try (MongoClient donor = MongoClients.create("mongodb://" + host.substring(host.indexOf('/') + 1))) {
+                new Admin(donor).run(FULL);
+                admin.run("{moveChunk: 'd.c', find: {_id: 0}, to: 'shard1', _waitForDelete: true, maxTimeMS: 60000}");
+                assertThat(data(donor).countDocuments()).isZero();
+            }
+            assertThat(data(client).countDocuments()).isEqualTo(10);
+        }
     }
 
     @Test
