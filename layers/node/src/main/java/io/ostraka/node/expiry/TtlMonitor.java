@@ -16,6 +16,7 @@ import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +119,7 @@ public final class TtlMonitor implements Runnable {
             }
             return editor.many(collection.namespace(), Selection.of(query, context), Edit.DELETE, operation)
                     .modified();
-        } catch (CommandException notNow) {
+        } catch (CommandException | StorageFailure notNow) {
             operation.checkAlive();
             LogEvent.log(
                     LOG.atInfo(),

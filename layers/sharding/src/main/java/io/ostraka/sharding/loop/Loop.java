@@ -1,6 +1,7 @@
 package io.ostraka.sharding.loop;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public final class Loop implements AutoCloseable {
      * Begins with a pause.
      *
      * @param pauses at most, unless woken
-     * @param round one that fails with a {@link CommandException} is followed by the next one as any other
+     * @param round runs again after the next pause, even if it throws
      */
     public synchronized void start(String name, Duration pauses, Runnable round) {
         thread = Thread.ofVirtual().name(name).start(new RestartingLoop(clock, () -> {
@@ -33,6 +34,9 @@ public final class Loop implements AutoCloseable {
                     round.run();
                 } catch (CommandException notNow) {
                     LOG.debug("{} goes on later: {}", name, notNow.getMessage());
+                } catch (RuntimeException e) {
+                    LogEvent.log(
+                            LOG.atWarn(), 20_001_091, "Background task {name} failed and will be retried", name, e);
                 }
             }
         }));

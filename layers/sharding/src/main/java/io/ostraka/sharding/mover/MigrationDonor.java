@@ -35,6 +35,7 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.stats.ShardCount;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Collections;
@@ -318,6 +319,8 @@ final class MigrationDonor {
                 return Optional.of(e.getMessage());
             }
             throw e;
+        } catch (StorageFailure e) {
+            return Optional.of(e.getMessage());
         }
     }
 

@@ -3,6 +3,7 @@ package io.ostraka.sharding.shard;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -19,10 +20,13 @@ import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
+import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -62,6 +66,9 @@ public final class RangeDeleter implements AutoCloseable {
     private volatile LongSupplier batchDelayMillis = () -> 0;
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
+
+    /** The tasks whose damage has been logged. Guarded by {@link #cleaning}. */
+    private final Set<BsonDocument> damaged = new HashSet<>();
 
     public RangeDeleter(
             Views views,
@@ -205,6 +212,17 @@ public final class RangeDeleter implements AutoCloseable {
             if (inFlight.getAsBoolean() && !loop.isClosed() && !skipped) {
                 forget(row);
             }
+        } catch (StorageFailure e) {
+            if (damaged.add(row)) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_001_092,
+                        "Range deletion on {namespace} failed and will be retried: {reason}",
+                        MoveRows.namespace(row),
+                        e.getMessage());
+            }
+            throw ErrorCode.ORPHANED_RANGE_CLEAN_UP_FAILED.because(
+                    "Cannot delete the orphaned documents of '%s': %s", MoveRows.namespace(row), e.getMessage());
         } finally {
             cleaning.unlock();
         }
@@ -299,6 +317,10 @@ public final class RangeDeleter implements AutoCloseable {
                         "The recipient has orphaned documents of '%s' in the range that are not scheduled for deletion. To discard them, dump the collection through a router, drop it and reload it.",
                         entry.get().namespace());
             }
+        } catch (StorageFailure e) {
+            // The donor would retry an InternalError forever.
+            throw ErrorCode.OPERATION_FAILED.because(
+                    "The recipient cannot check the range for orphaned documents: %s", e.getMessage());
         }
     }
 
@@ -334,6 +356,7 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private void forget(BsonDocument row) {
+        damaged.remove(row);
         atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
             boolean ignored = evaluation.delete(MoveRows.RANGE_DELETIONS, row.get("_id"));
             return null;
