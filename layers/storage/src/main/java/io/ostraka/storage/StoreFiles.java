@@ -226,7 +226,8 @@ public final class StoreFiles {
         return DataFolder.freeBytes(directory().resolveSibling("."));
     }
 
-    private long freeAfterFlush() {
+    /** Returns the free disk space less the unflushed writes. Takes no lock. */
+    public long freeAfterFlush() {
         return freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
     }
 

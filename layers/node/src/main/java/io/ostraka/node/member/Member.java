@@ -126,6 +126,7 @@ public final class Member implements AutoCloseable {
         DiskReserve reserve = owner.map(member -> member.parts.proposer().reserve())
                 .orElseGet(() -> new DiskReserve(
                         folder::freeBytes,
+                        engine.files()::freeAfterFlush,
                         engine.files()::workingBytes,
                         settings.resources().limits().diskReserveBytes(),
                         settings.clock()));

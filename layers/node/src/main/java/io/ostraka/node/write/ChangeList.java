@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The Changes of one proposal being evaluated: records, index entries, counters and oplog rows kept in step. One thread. */
 public final class ChangeList {
+    private static final int LARGE_DELETION_BYTES = 4 << 10;
+
     private static final int MIN_PATCHED_BYTES = 4 << 10;
 
     private final List<Change> changes = new ArrayList<>();
@@ -76,6 +78,7 @@ public final class ChangeList {
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean addsPreImages;
+    private long deletionBytes;
     private boolean ofServer;
     private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
@@ -146,6 +149,11 @@ public final class ChangeList {
         return addsPreImages;
     }
 
+    /** Whether the keys and oplog entries of deleted user documents are large enough to need a check of the disk. */
+    boolean isLargeDeletion() {
+        return deletionBytes > LARGE_DELETION_BYTES;
+    }
+
     /** Declares that the writes to {@code admin} and {@code config} are the server's own. */
     void markOfServer() {
         ofServer = true;
@@ -155,6 +163,7 @@ public final class ChangeList {
     public void carries(ChangeList other) {
         addsUserData |= other.needsDiskSpace();
         addsPreImages |= other.addsPreImages;
+        deletionBytes += other.deletionBytes;
         carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
@@ -404,9 +413,11 @@ public final class ChangeList {
         if (owned && !collection.globalIndexes().isEmpty()) {
             changeEntries(collection, new GlobalIndexChanges.Image(document, keys), null);
         }
+        long before = bytes;
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());
+        deletionBytes += isMetadata(collection) ? 0 : bytes - before;
     }
 
     private void takeAway(

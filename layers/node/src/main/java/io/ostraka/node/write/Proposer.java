@@ -210,6 +210,8 @@ public final class Proposer {
             reserve.admit(changes.diskBytes(), pendingDiskBytes());
         } else if (changes.addsPreImages()) {
             reserve.admitPreImages(changes.diskBytes(), pendingDiskBytes());
+        } else if (changes.isLargeDeletion()) {
+            reserve.admitDeletion(changes.diskBytes(), pendingDiskBytes());
         }
         return changes.encode(reading());
     }

@@ -26,7 +26,14 @@ public final class DiskReserve {
     /** Smaller writes fit in the reserve, and skip the sum over all members of the process. */
     private static final long LARGE_WRITE_BYTES = 256 << 10;
 
+    /** Large deletions leave more than a secondary needs to replicate a drop, and less than undo records leave. */
+    private static final long DELETION_MARGIN_BYTES = 24 << 20;
+
+    /** Scales that margin down for small deletions, which therefore work on an almost full disk. */
+    private static final int DELETION_MARGIN_FACTOR = 64;
+
     private final LongSupplier freeBytes;
+    private final LongSupplier freeAfterFlush;
     private final LongSupplier workingBytes;
     private final Clock clock;
     private final AtomicLong admittedBytes = new AtomicLong();
@@ -48,12 +55,18 @@ public final class DiskReserve {
 
     /** Creates a reserve of a fixed size. */
     public DiskReserve(LongSupplier freeBytes, long configuredBytes, Clock clock) {
-        this(freeBytes, () -> 0, configuredBytes, clock);
+        this(freeBytes, freeBytes, () -> 0, configuredBytes, clock);
     }
 
     /** Creates a reserve that grows to {@code workingBytes}, unless its size differs from the default. */
-    public DiskReserve(LongSupplier freeBytes, LongSupplier workingBytes, long configuredBytes, Clock clock) {
+    public DiskReserve(
+            LongSupplier freeBytes,
+            LongSupplier freeAfterFlush,
+            LongSupplier workingBytes,
+            long configuredBytes,
+            Clock clock) {
         this.freeBytes = freeBytes;
+        this.freeAfterFlush = freeAfterFlush;
         this.workingBytes = workingBytes;
         this.configuredBytes = configuredBytes;
         this.clock = clock;
@@ -138,6 +151,21 @@ public final class DiskReserve {
         admittedBytes.addAndGet(bytes);
         var _ = sample();
         checkFits(pendingBytes, "disable changeStreamPreAndPostImages before deleting");
+    }
+
+    /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
+    public void admitDeletion(long bytes, long pendingBytes) {
+        admittedBytes.addAndGet(bytes);
+        if (!isReached()) {
+            return;
+        }
+        long needed = COPIES * pendingBytes + Math.min(DELETION_MARGIN_BYTES, DELETION_MARGIN_FACTOR * bytes);
+        long free = freeAfterFlush.getAsLong();
+        if (free < needed) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "The delete needs %d bytes of free disk space, but only %d are available. Retry after compaction has freed space, or drop a collection or index.",
+                    needed, Math.max(0, free));
+        }
     }
 
     private void checkFits(long pendingBytes, String alternative) {

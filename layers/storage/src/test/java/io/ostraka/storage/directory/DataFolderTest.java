@@ -33,6 +33,17 @@ class DataFolderTest {
     }
 
     @Test
+    void deletionsLeaveRoomForADrop() {
+        DiskReserve reserve = new DiskReserve(() -> 30 << 20, 256 << 20, Clock.SYSTEM);
+        reserve.admitDeletion(1 << 20, 1 << 20);
+        assertThatThrownBy(() -> reserve.admitDeletion(1 << 20, 2 << 20)).hasMessageContaining("The delete needs");
+
+        DiskReserve almostFull = new DiskReserve(() -> 1 << 20, 256 << 20, Clock.SYSTEM);
+        almostFull.admitDeletion(200, 200);
+        assertThatThrownBy(() -> almostFull.admitDeletion(100_000, 100_000)).hasMessageContaining("The delete needs");
+    }
+
+    @Test
     void aFolderKeepsItsStamp() {
         open("0.1.0").close();
         try (DataFolder again =
