@@ -79,6 +79,7 @@ public final class ChangeList {
     private boolean addsMetadata;
     private boolean addsPreImages;
     private long deletionBytes;
+    private int deletions;
     private boolean ofServer;
     private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
@@ -149,6 +150,10 @@ public final class ChangeList {
         return addsPreImages;
     }
 
+    int deletions() {
+        return deletions;
+    }
+
     /** Whether the keys and oplog entries of deleted user documents are large enough to need a check of the disk. */
     boolean isLargeDeletion() {
         return deletionBytes > LARGE_DELETION_BYTES;
@@ -164,6 +169,7 @@ public final class ChangeList {
         addsUserData |= other.needsDiskSpace();
         addsPreImages |= other.addsPreImages;
         deletionBytes += other.deletionBytes;
+        deletions += other.deletions;
         carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
@@ -414,6 +420,7 @@ public final class ChangeList {
             changeEntries(collection, new GlobalIndexChanges.Image(document, keys), null);
         }
         long before = bytes;
+        deletions++;
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());

@@ -29,7 +29,12 @@ public final class DiskReserve {
     /** Large deletions leave more than a secondary needs to replicate a drop, and less than undo records leave. */
     private static final long DELETION_MARGIN_BYTES = 24 << 20;
 
-    /** Scales that margin down for small deletions, which therefore work on an almost full disk. */
+    /** Large keys fill the disk faster than compaction frees it, and the members of a replica set compact at different times. */
+    private static final long LARGE_KEY_MARGIN_BYTES = 96 << 20;
+
+    private static final long LARGE_KEY_BYTES = 4 << 10;
+
+    /** Scales the margins down for small deletions, which therefore work on an almost full disk. */
     private static final int DELETION_MARGIN_FACTOR = 64;
 
     private final LongSupplier freeBytes;
@@ -154,12 +159,13 @@ public final class DiskReserve {
     }
 
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
-    public void admitDeletion(long bytes, long pendingBytes) {
+    public void admitDeletion(int documents, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         if (!isReached()) {
             return;
         }
-        long needed = COPIES * pendingBytes + Math.min(DELETION_MARGIN_BYTES, DELETION_MARGIN_FACTOR * bytes);
+        long margin = bytes > documents * LARGE_KEY_BYTES ? LARGE_KEY_MARGIN_BYTES : DELETION_MARGIN_BYTES;
+        long needed = COPIES * pendingBytes + Math.min(margin, DELETION_MARGIN_FACTOR * bytes);
         long free = freeAfterFlush.getAsLong();
         if (free < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(

@@ -35,12 +35,16 @@ class DataFolderTest {
     @Test
     void deletionsLeaveRoomForADrop() {
         DiskReserve reserve = new DiskReserve(() -> 30 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admitDeletion(1 << 20, 1 << 20);
-        assertThatThrownBy(() -> reserve.admitDeletion(1 << 20, 2 << 20)).hasMessageContaining("The delete needs");
+        reserve.admitDeletion(1000, 1 << 20, 1 << 20);
+        assertThatThrownBy(() -> reserve.admitDeletion(1000, 1 << 20, 2 << 20))
+                .hasMessageContaining("The delete needs");
+
+        assertThatThrownBy(() -> reserve.admitDeletion(10, 1 << 20, 1 << 20)).hasMessageContaining("The delete needs");
 
         DiskReserve almostFull = new DiskReserve(() -> 1 << 20, 256 << 20, Clock.SYSTEM);
-        almostFull.admitDeletion(200, 200);
-        assertThatThrownBy(() -> almostFull.admitDeletion(100_000, 100_000)).hasMessageContaining("The delete needs");
+        almostFull.admitDeletion(1000, 200, 200);
+        assertThatThrownBy(() -> almostFull.admitDeletion(1000, 100_000, 100_000))
+                .hasMessageContaining("The delete needs");
     }
 
     @Test
