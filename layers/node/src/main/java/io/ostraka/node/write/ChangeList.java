@@ -79,7 +79,7 @@ public final class ChangeList {
     private boolean addsMetadata;
     private boolean addsPreImages;
     private long deletionBytes;
-    private int deletions;
+    private int deletedKeys;
     private boolean ofServer;
     private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
@@ -150,8 +150,9 @@ public final class ChangeList {
         return addsPreImages;
     }
 
-    int deletions() {
-        return deletions;
+    /** Returns the number of deleted records and index entries. */
+    int deletedKeys() {
+        return deletedKeys;
     }
 
     /** Whether the keys and oplog entries of deleted user documents are large enough to need a check of the disk. */
@@ -169,7 +170,7 @@ public final class ChangeList {
         addsUserData |= other.needsDiskSpace();
         addsPreImages |= other.addsPreImages;
         deletionBytes += other.deletionBytes;
-        deletions += other.deletions;
+        deletedKeys += other.deletedKeys;
         carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
@@ -420,7 +421,7 @@ public final class ChangeList {
             changeEntries(collection, new GlobalIndexChanges.Image(document, keys), null);
         }
         long before = bytes;
-        deletions++;
+        deletedKeys++;
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());
@@ -631,6 +632,7 @@ public final class ChangeList {
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
+        deletedKeys++;
         changes.add(new Change.DeleteEntry(
                 keys.index().ident(), key, id, versioned && keys.index().isReady()));
         bytes += key.bytes().length + 24L;

@@ -211,7 +211,7 @@ public final class Proposer {
         } else if (changes.addsPreImages()) {
             reserve.admitPreImages(changes.diskBytes(), pendingDiskBytes());
         } else if (changes.isLargeDeletion()) {
-            reserve.admitDeletion(changes.deletions(), changes.diskBytes(), pendingDiskBytes());
+            reserve.admitDeletion(changes.deletedKeys(), changes.diskBytes(), pendingDiskBytes());
         }
         return changes.encode(reading());
     }

@@ -26,15 +26,15 @@ public final class DiskReserve {
     /** Smaller writes fit in the reserve, and skip the sum over all members of the process. */
     private static final long LARGE_WRITE_BYTES = 256 << 10;
 
-    /** Large deletions leave more than a secondary needs to replicate a drop, and less than undo records leave. */
-    private static final long DELETION_MARGIN_BYTES = 24 << 20;
+    /**
+     * A deletion leaves room for this many more keys of its average size. Large keys fill the disk faster than
+     * compaction frees it, and the members of a replica set compact at different times.
+     */
+    private static final int DELETION_MARGIN_KEYS = 32 << 10;
 
-    /** Large keys fill the disk faster than compaction frees it, and the members of a replica set compact at different times. */
-    private static final long LARGE_KEY_MARGIN_BYTES = 96 << 20;
+    private static final long MAX_DELETION_MARGIN_BYTES = 96 << 20;
 
-    private static final long LARGE_KEY_BYTES = 4 << 10;
-
-    /** Scales the margins down for small deletions, which therefore work on an almost full disk. */
+    /** Scales the margin down for small deletions, which therefore work on an almost full disk. */
     private static final int DELETION_MARGIN_FACTOR = 64;
 
     private final LongSupplier freeBytes;
@@ -159,12 +159,12 @@ public final class DiskReserve {
     }
 
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
-    public void admitDeletion(int documents, long bytes, long pendingBytes) {
+    public void admitDeletion(int keys, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         if (!isReached()) {
             return;
         }
-        long margin = bytes > documents * LARGE_KEY_BYTES ? LARGE_KEY_MARGIN_BYTES : DELETION_MARGIN_BYTES;
+        long margin = Math.min(MAX_DELETION_MARGIN_BYTES, DELETION_MARGIN_KEYS * bytes / keys);
         long needed = COPIES * pendingBytes + Math.min(margin, DELETION_MARGIN_FACTOR * bytes);
         long free = freeAfterFlush.getAsLong();
         if (free < needed) {

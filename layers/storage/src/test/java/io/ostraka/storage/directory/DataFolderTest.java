@@ -33,10 +33,18 @@ class DataFolderTest {
     }
 
     @Test
+    void batchesOfSmallKeysAreDeletedOnAnAlmostFullDisk() {
+        DiskReserve reserve = new DiskReserve(() -> 12 << 20, 256 << 20, Clock.SYSTEM);
+        reserve.admitDeletion(3_000, 224_000, 224_000);
+        reserve.admitDeletion(33_000, 1_300_000, 1_300_000);
+        assertThatThrownBy(() -> reserve.admitDeletion(30, 224_000, 224_000)).hasMessageContaining("The delete needs");
+    }
+
+    @Test
     void deletionsLeaveRoomForADrop() {
         DiskReserve reserve = new DiskReserve(() -> 30 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admitDeletion(1000, 1 << 20, 1 << 20);
-        assertThatThrownBy(() -> reserve.admitDeletion(1000, 1 << 20, 2 << 20))
+        reserve.admitDeletion(1400, 1 << 20, 1 << 20);
+        assertThatThrownBy(() -> reserve.admitDeletion(1400, 1 << 20, 2 << 20))
                 .hasMessageContaining("The delete needs");
 
         assertThatThrownBy(() -> reserve.admitDeletion(10, 1 << 20, 1 << 20)).hasMessageContaining("The delete needs");
