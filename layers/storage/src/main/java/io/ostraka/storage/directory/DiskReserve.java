@@ -34,6 +34,9 @@ public final class DiskReserve {
 
     private static final long MAX_DELETION_MARGIN_BYTES = 96 << 20;
 
+    /** A little more than a secondary needs to keep replicating, and therefore to receive a drop. */
+    private static final long SECONDARY_MARGIN_BYTES = 18 << 20;
+
     /** Scales the margin down for small deletions, which therefore work on an almost full disk. */
     private static final int DELETION_MARGIN_FACTOR = 64;
 
@@ -166,6 +169,9 @@ public final class DiskReserve {
         }
         long margin = Math.min(MAX_DELETION_MARGIN_BYTES, DELETION_MARGIN_KEYS * bytes / keys);
         long needed = COPIES * pendingBytes + Math.min(margin, DELETION_MARGIN_FACTOR * bytes);
+        if (!fullMembers.isEmpty()) {
+            needed += SECONDARY_MARGIN_BYTES;
+        }
         long free = freeAfterFlush.getAsLong();
         if (free < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(

@@ -41,6 +41,15 @@ class DataFolderTest {
     }
 
     @Test
+    void deletionsLeaveRoomForFullSecondariesToReplicate() {
+        DiskReserve reserve = new DiskReserve(() -> 20 << 20, 256 << 20, Clock.SYSTEM);
+        reserve.admitDeletion(3_000, 224_000, 224_000);
+        reserve.setFullMembers(List.of("secondary:27017"));
+        assertThatThrownBy(() -> reserve.admitDeletion(3_000, 224_000, 224_000))
+                .hasMessageContaining("The delete needs");
+    }
+
+    @Test
     void deletionsLeaveRoomForADrop() {
         DiskReserve reserve = new DiskReserve(() -> 30 << 20, 256 << 20, Clock.SYSTEM);
         reserve.admitDeletion(1400, 1 << 20, 1 << 20);
