@@ -231,6 +231,11 @@ public final class StoreFiles {
         return freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
     }
 
+    /** Returns the disk space that a secondary can fill before it pauses replication. Takes no lock. */
+    public long replicationHeadroom() {
+        return freeAfterFlush() - MIN_FREE_BYTES;
+    }
+
     /** Returns how many bytes of undo records a batch may add, so that replication and the next flush still fit. */
     public long undoRoomBytes() {
         return freeAfterFlush() / 2 - MIN_FREE_BYTES;
@@ -251,7 +256,7 @@ public final class StoreFiles {
 
     /** Whether the disk can take another batch, {@code extraBytes} and a flush, besides the output of compactions. Takes no lock. */
     public boolean hasRoom(long extraBytes) {
-        long spare = freeAfterFlush() - MIN_FREE_BYTES - extraBytes;
+        long spare = replicationHeadroom() - extraBytes;
         boolean room = spare >= 0;
         if (hadRoom.getAndSet(room) && !room) {
             LogEvent.log(

@@ -92,6 +92,9 @@ record MemberProbe(String host, BsonDocument status) {
                 .append(
                         MemberDisks.CAPACITY_FIELD,
                         new BsonInt64(parts.reserve().capacityBytes()))
+                .append(
+                        MemberDisks.HEADROOM_FIELD,
+                        new BsonInt64(parts.engine().files().replicationHeadroom()))
                 .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
                 .append("locked", BsonBoolean.valueOf(parts.engine().files().isFrozen()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())

@@ -94,7 +94,7 @@ public final class AtomicWrite {
             locks.ownership(ownershipOf, operation);
             try (View view = parts.views().open()) {
                 Evaluation evaluation = new Evaluation(term, view, Set.copyOf(collections), Set.copyOf(ownershipOf));
-                evaluation.changes.markOfServer();
+                evaluation.changes.disk().markOfServer();
                 T result = body.evaluate(evaluation);
                 evaluation.unique.values().forEach(UniqueCheck::close);
                 if (evaluation.changes.isEmpty()) {

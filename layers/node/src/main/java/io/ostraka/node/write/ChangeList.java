@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The Changes of one proposal being evaluated: records, index entries, counters and oplog rows kept in step. One thread. */
 public final class ChangeList {
-    private static final int LARGE_DELETION_BYTES = 4 << 10;
 
     private static final int MIN_PATCHED_BYTES = 4 << 10;
 
@@ -75,12 +74,7 @@ public final class ChangeList {
     private boolean needsOneEntry;
 
     private boolean ofTransaction;
-    private boolean addsUserData;
-    private boolean addsMetadata;
-    private boolean addsPreImages;
-    private long deletionBytes;
-    private int deletedKeys;
-    private boolean ofServer;
+    private final DiskDemand disk = new DiskDemand();
     private Optional<GlobalIndexChanges> entryChanges = Optional.empty();
 
     /**
@@ -142,45 +136,22 @@ public final class ChangeList {
 
     /** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
     public boolean needsDiskSpace() {
-        return addsUserData || (addsMetadata && !ofServer);
+        return disk.addsData();
     }
 
-    /** Whether the oplog gets copies of changed documents, so that even a deletion takes disk space. */
-    boolean addsPreImages() {
-        return addsPreImages;
-    }
-
-    /** Returns the number of deleted records and index entries. */
-    int deletedKeys() {
-        return deletedKeys;
-    }
-
-    /** Whether the keys and oplog entries of deleted user documents are large enough to need a check of the disk. */
-    boolean isLargeDeletion() {
-        return deletionBytes > LARGE_DELETION_BYTES;
-    }
-
-    /** Declares that the writes to {@code admin} and {@code config} are the server's own. */
-    void markOfServer() {
-        ofServer = true;
+    DiskDemand disk() {
+        return disk;
     }
 
     /** Declares that this list stores the changes of another. */
     public void carries(ChangeList other) {
-        addsUserData |= other.needsDiskSpace();
-        addsPreImages |= other.addsPreImages;
-        deletionBytes += other.deletionBytes;
-        deletedKeys += other.deletedKeys;
+        disk.add(other.disk);
         carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
 
     private void addsTo(CollectionEntry collection) {
-        if (isMetadata(collection)) {
-            addsMetadata = true;
-        } else {
-            addsUserData = true;
-        }
+        disk.addData(isMetadata(collection));
     }
 
     private static boolean isMetadata(CollectionEntry collection) {
@@ -420,12 +391,10 @@ public final class ChangeList {
         if (owned && !collection.globalIndexes().isEmpty()) {
             changeEntries(collection, new GlobalIndexChanges.Image(document, keys), null);
         }
-        long before = bytes;
-        deletedKeys++;
+        disk.deleteDocument(isMetadata(collection));
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());
-        deletionBytes += isMetadata(collection) ? 0 : bytes - before;
     }
 
     private void takeAway(
@@ -443,7 +412,9 @@ public final class ChangeList {
     }
 
     public void catalog(CatalogChange change) {
-        addsUserData |= change instanceof CatalogChange.Create(var entry) && !isMetadata(entry);
+        if (change instanceof CatalogChange.Create(var entry) && !isMetadata(entry)) {
+            addsTo(entry);
+        }
         changes.add(new Change.OfCatalog(change));
         bytes += 512;
     }
@@ -526,7 +497,9 @@ public final class ChangeList {
         // Change streams skip a migration's writes, and a range deletion must not need disk space.
         boolean keeps = collection.preImages() || (collection.showsPreImages() && !moved);
         Optional<RawDocument> image = keeps ? before : Optional.empty();
-        addsPreImages |= image.isPresent();
+        if (image.isPresent()) {
+            disk.addPreImage();
+        }
         bytes += 128
                 + image.map(RawDocument::size).orElse(0)
                 + update.map(RawDocument::size).orElse(0);
@@ -632,7 +605,7 @@ public final class ChangeList {
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
-        deletedKeys++;
+        disk.deleteIndexKey();
         changes.add(new Change.DeleteEntry(
                 keys.index().ident(), key, id, versioned && keys.index().isReady()));
         bytes += key.bytes().length + 24L;

@@ -206,13 +206,7 @@ public final class Proposer {
 
     /** Every write passes through here, so this is where the disk reserve holds. */
     private byte[] encode(ChangeList changes) {
-        if (changes.needsDiskSpace()) {
-            reserve.admit(changes.diskBytes(), pendingDiskBytes());
-        } else if (changes.addsPreImages()) {
-            reserve.admitPreImages(changes.diskBytes(), pendingDiskBytes());
-        } else if (changes.isLargeDeletion()) {
-            reserve.admitDeletion(changes.deletedKeys(), changes.diskBytes(), pendingDiskBytes());
-        }
+        changes.disk().admit(reserve, changes.diskBytes(), pendingDiskBytes());
         return changes.encode(reading());
     }
 

@@ -18,7 +18,7 @@ public final class DiskReserve {
     private static final long SAMPLE_INTERVAL_BYTES = 4 << 20;
 
     /** A write goes to the log, its collection and the oplog. A prepared one is logged and stored once more. */
-    private static final int COPIES = 5;
+    static final int COPIES = 5;
 
     /** The copies that a prepared write has yet to make. */
     private static final int COMMIT_COPIES = 3;
@@ -26,22 +26,8 @@ public final class DiskReserve {
     /** Smaller writes fit in the reserve, and skip the sum over all members of the process. */
     private static final long LARGE_WRITE_BYTES = 256 << 10;
 
-    /**
-     * A deletion leaves room for this many more keys of its average size. Large keys fill the disk faster than
-     * compaction frees it, and the members of a replica set compact at different times.
-     */
-    private static final int DELETION_MARGIN_KEYS = 32 << 10;
-
-    private static final long MAX_DELETION_MARGIN_BYTES = 96 << 20;
-
-    /** A little more than a secondary needs to keep replicating, and therefore to receive a drop. */
-    private static final long SECONDARY_MARGIN_BYTES = 18 << 20;
-
-    /** Scales the margin down for small deletions, which therefore work on an almost full disk. */
-    private static final int DELETION_MARGIN_FACTOR = 64;
-
     private final LongSupplier freeBytes;
-    private final LongSupplier freeAfterFlush;
+    private final DeletionSpace deletions;
     private final LongSupplier workingBytes;
     private final Clock clock;
     private final AtomicLong admittedBytes = new AtomicLong();
@@ -74,7 +60,7 @@ public final class DiskReserve {
             long configuredBytes,
             Clock clock) {
         this.freeBytes = freeBytes;
-        this.freeAfterFlush = freeAfterFlush;
+        deletions = new DeletionSpace(freeAfterFlush);
         this.workingBytes = workingBytes;
         this.configuredBytes = configuredBytes;
         this.clock = clock;
@@ -164,20 +150,11 @@ public final class DiskReserve {
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
     public void admitDeletion(int keys, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
-        if (!isReached()) {
-            return;
-        }
-        long margin = Math.min(MAX_DELETION_MARGIN_BYTES, DELETION_MARGIN_KEYS * bytes / keys);
-        long needed = COPIES * pendingBytes + Math.min(margin, DELETION_MARGIN_FACTOR * bytes);
-        if (!fullMembers.isEmpty()) {
-            needed += SECONDARY_MARGIN_BYTES;
-        }
-        long free = freeAfterFlush.getAsLong();
-        if (free < needed) {
-            throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "The delete needs %d bytes of free disk space, but only %d are available. Retry after compaction has freed space, or drop a collection or index.",
-                    needed, Math.max(0, free));
-        }
+        deletions.admit(keys, bytes, pendingBytes, isReached());
+    }
+
+    public DeletionSpace deletions() {
+        return deletions;
     }
 
     private void checkFits(long pendingBytes, String alternative) {
@@ -226,7 +203,7 @@ public final class DiskReserve {
         return paused.isEmpty()
                 ? "Free some space; reads and deletes still work."
                 : "Replication is paused on " + String.join(", ", paused)
-                        + ", so deletes and drops wait. Enlarge the volumes, or remove other programs' files.";
+                        + ", so deletes fail and drops wait. Enlarge the volumes, or remove other programs' files.";
     }
 
     private Sample sample() {

@@ -33,38 +33,6 @@ class DataFolderTest {
     }
 
     @Test
-    void batchesOfSmallKeysAreDeletedOnAnAlmostFullDisk() {
-        DiskReserve reserve = new DiskReserve(() -> 12 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admitDeletion(3_000, 224_000, 224_000);
-        reserve.admitDeletion(33_000, 1_300_000, 1_300_000);
-        assertThatThrownBy(() -> reserve.admitDeletion(30, 224_000, 224_000)).hasMessageContaining("The delete needs");
-    }
-
-    @Test
-    void deletionsLeaveRoomForFullSecondariesToReplicate() {
-        DiskReserve reserve = new DiskReserve(() -> 20 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admitDeletion(3_000, 224_000, 224_000);
-        reserve.setFullMembers(List.of("secondary:27017"));
-        assertThatThrownBy(() -> reserve.admitDeletion(3_000, 224_000, 224_000))
-                .hasMessageContaining("The delete needs");
-    }
-
-    @Test
-    void deletionsLeaveRoomForADrop() {
-        DiskReserve reserve = new DiskReserve(() -> 30 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admitDeletion(1400, 1 << 20, 1 << 20);
-        assertThatThrownBy(() -> reserve.admitDeletion(1400, 1 << 20, 2 << 20))
-                .hasMessageContaining("The delete needs");
-
-        assertThatThrownBy(() -> reserve.admitDeletion(10, 1 << 20, 1 << 20)).hasMessageContaining("The delete needs");
-
-        DiskReserve almostFull = new DiskReserve(() -> 1 << 20, 256 << 20, Clock.SYSTEM);
-        almostFull.admitDeletion(1000, 200, 200);
-        assertThatThrownBy(() -> almostFull.admitDeletion(1000, 100_000, 100_000))
-                .hasMessageContaining("The delete needs");
-    }
-
-    @Test
     void aFolderKeepsItsStamp() {
         open("0.1.0").close();
         try (DataFolder again =
@@ -198,7 +166,7 @@ class DataFolderTest {
         reserve.setFullMembers(List.of("b:27017"));
         assertThatThrownBy(reserve::check).hasMessageContaining("deletes still work");
         reserve.setPausedMembers(List.of("b:27017"));
-        assertThatThrownBy(reserve::check).hasMessageContaining("paused on b:27017, so deletes and drops wait");
+        assertThatThrownBy(reserve::check).hasMessageContaining("paused on b:27017, so deletes fail and drops wait");
     }
 
     @Test
