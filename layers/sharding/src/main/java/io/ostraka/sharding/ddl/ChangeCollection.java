@@ -2,11 +2,14 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.INDEX_BUILD_ABORTED;
 
+import io.ostraka.core.bson.BsonCheck;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.write.NewDocument;
 import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.HashMap;
@@ -182,6 +185,9 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
                     return State.DONE;
                 }
                 shapes.replaceAll((_, shape) -> change.retained(shape.asDocument()));
+                if (!isStorable()) {
+                    shapes.replaceAll((_, shape) -> change.reduced(shape.asDocument()));
+                }
                 return change.trial().isPresent() ? State.TRY : State.CHANGE;
             }
             case CHANGE -> {
@@ -196,6 +202,16 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
             default -> {
                 return after(done);
             }
+        }
+    }
+
+    private boolean isStorable() {
+        try {
+            RawDocument stored = RawDocument.of(toBson());
+            BsonCheck.depth(stored, BsonCheck.MAX_DEPTH);
+            return stored.size() <= NewDocument.MAX_BYTES;
+        } catch (CommandException _) {
+            return false;
         }
     }
 

@@ -40,6 +40,11 @@ sealed interface ShapeChange {
         return shape;
     }
 
+    /** Returns what to store instead of a retained shape that is too large or too deep. */
+    default BsonDocument reduced(BsonDocument shape) {
+        return shape;
+    }
+
     /** What each shard must agree to first, if there is such a thing. */
     default Optional<BsonDocument> trial() {
         return Optional.empty();
@@ -217,6 +222,20 @@ sealed interface ShapeChange {
 
     /** {@code collMod}. */
     record Modify(ChangeCollection.Request request) implements ShapeChange {
+        private static final Set<String> VALIDATION_FIELDS =
+                Set.of("collMod", "collectionUUID", "validator", "validationLevel", "validationAction");
+
+        /** Omits a validator that the command removes, unless a shard could find another field invalid. An undo then removes it too. */
+        @Override
+        public BsonDocument reduced(BsonDocument shape) {
+            BsonDocument reduced = shape.clone();
+            if (new BsonDocument().equals(request.command().get("validator"))
+                    && VALIDATION_FIELDS.containsAll(request.command().keySet())) {
+                reduced.getDocument("options").remove("validator");
+            }
+            return reduced;
+        }
+
         @Override
         public void check(BsonDocument shapes) {
             BsonDocument change = request.command().getDocument("index", new BsonDocument());

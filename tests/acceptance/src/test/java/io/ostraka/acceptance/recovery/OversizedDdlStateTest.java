@@ -74,6 +74,32 @@ class OversizedDdlStateTest {
     }
 
     @Test
+    void aDeepValidatorCanBeRemoved() {
+        assertValidatorCanBeRemoved(nested(175));
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeValidatorCanBeRemoved() {
+        assertValidatorCanBeRemoved("x".repeat(OVER_HALF_A_DOCUMENT));
+    }
+
+    private void assertValidatorCanBeRemoved(Object forbidden) {
+        admin.run(SHARD);
+        admin.run(moveFrom(0, "shard1"));
+        forbid(forbidden);
+        assertThatThrownBy(() ->
+                        database.runCommand(Document.parse("{collMod: 'c', validator: {}, validationLevel: 'x'}")))
+                .hasMessageContaining("BadValue");
+        assertFinished();
+        database.runCommand(Document.parse("{collMod: 'c', validator: {}}"));
+        for (int key : List.of(-1, 1)) {
+            collection.insertOne(new Document("k", key).append("q", forbidden));
+        }
+        assertFinished();
+    }
+
+    @Test
     @Tag("long")
     void largeIndexesRollBackShardCollection() {
         for (String field : List.of("a", "b")) {
