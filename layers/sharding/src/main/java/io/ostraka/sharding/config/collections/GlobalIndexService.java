@@ -48,6 +48,9 @@ public final class GlobalIndexService implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+    /** An internal error that repeats in one step, as a damaged file does, fails the build. */
+    private static final int MAX_INTERNAL_ERRORS = 3;
+
     /** A job's thread. Its result is the error that failed the build. */
     private record Running(CompletableFuture<Optional<CommandException>> result, AtomicReference<String> lastError) {}
 
@@ -130,6 +133,7 @@ public final class GlobalIndexService implements AutoCloseable {
             Namespace namespace, StoredGlobalIndex wanted, AtomicReference<String> lastError) {
         Operation operation = background.task("createIndexes", background.deadline());
         Optional<CommandException> failure = Optional.empty();
+        int internalErrors = 0;
         while (true) {
             CollectionRow collection = services.catalog().collection(namespace).orElse(null);
             StoredGlobalIndex index = catalog.find(namespace, wanted).orElse(null);
@@ -139,13 +143,19 @@ public final class GlobalIndexService implements AutoCloseable {
             try {
                 new GlobalIndexJob(services, worker(), collection, index, operation).step();
                 lastError.set("");
+                internalErrors = 0;
             } catch (RejectedExecutionException e) {
                 background.checkAlive(); // A step-down closes the worker.
                 throw e;
             } catch (CommandException e) {
                 operation.checkAlive();
-                if (failsBuild(collection, index, e)) {
-                    failure = Optional.of(e);
+                boolean repeated = e.code() == ErrorCode.INTERNAL_ERROR && ++internalErrors >= MAX_INTERNAL_ERRORS;
+                CommandException error = repeated
+                        ? ErrorCode.OPERATION_FAILED.because(
+                                "The build of global index '%s' failed repeatedly: %s", index.name(), e.getMessage())
+                        : e;
+                if (failsBuild(collection, index, error, repeated)) {
+                    failure = Optional.of(error);
                     catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE));
                 } else {
                     String reason = String.valueOf(e.getMessage());
@@ -165,7 +175,8 @@ public final class GlobalIndexService implements AutoCloseable {
     }
 
     /** A converted index never gives up, because its local index would stay without being enforced across shards. */
-    private static boolean failsBuild(CollectionRow collection, StoredGlobalIndex index, CommandException error) {
+    private static boolean failsBuild(
+            CollectionRow collection, StoredGlobalIndex index, CommandException error, boolean repeated) {
         IndexDefinition definition = IndexDefinition.parse(RawDocument.of(index.spec()));
         boolean converted = !index.has(StoredGlobalIndex.DROP_LOCAL)
                 && definition.unique()
@@ -182,7 +193,8 @@ public final class GlobalIndexService implements AutoCloseable {
                     case BUILDING ->
                         error.code() == ErrorCode.DUPLICATE_KEY
                                 || (!converted
-                                        && (error.code() == ErrorCode.TRANSACTION_TOO_LARGE
+                                        && (repeated
+                                                || error.code() == ErrorCode.TRANSACTION_TOO_LARGE
                                                 || error.code() == ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION
                                                 || error.code() == ErrorCode.OUT_OF_DISK_SPACE));
                     case READY, DROPPING, REMOVING -> false;
