@@ -9,6 +9,7 @@ import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -128,8 +129,16 @@ public abstract class CopyStream {
                 failures++;
                 LOG.debug("A batch failed and will be retried: {}", e.getMessage());
                 var _ = pause.await(RETRY_DELAY);
+            } catch (StorageFailure e) {
+                failed(unreadable(e));
+                return;
             }
         }
+    }
+
+    /** Returns an error for damage on the recipient that donors and coordinators do not retry. */
+    public static CommandException unreadable(StorageFailure failure) {
+        return ErrorCode.OPERATION_FAILED.because("The recipient cannot read its data: %s", failure.getMessage());
     }
 
     /** A lack of memory or a bug may be permanent, so it fails the copy on the last attempt. */

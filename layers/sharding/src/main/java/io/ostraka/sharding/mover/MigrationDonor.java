@@ -315,7 +315,8 @@ final class MigrationDonor {
                 }
             }
         } catch (CommandException e) {
-            if (e.code().kind() == ErrorCode.Kind.USER) {
+            // A recipient with a damaged file returns InternalError on every attempt.
+            if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERNAL_ERROR) {
                 return Optional.of(e.getMessage());
             }
             throw e;

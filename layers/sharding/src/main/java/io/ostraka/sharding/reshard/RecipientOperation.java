@@ -18,6 +18,7 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -132,6 +133,8 @@ final class RecipientOperation implements ReshardStream.Owner {
             scanned = !stopped;
         } catch (CommandException e) {
             failure = e;
+        } catch (StorageFailure e) {
+            failure = ReshardStream.unreadable(e);
         }
         bell.ring();
     }
