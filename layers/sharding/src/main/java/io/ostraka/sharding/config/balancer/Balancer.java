@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -70,6 +71,10 @@ public final class Balancer implements AutoCloseable {
     private final Pause pause;
     private final Bell roundEnded = new Bell();
     private final AtomicLong rounds = new AtomicLong();
+
+    /** The collections whose last migration failed, oldest failure first. Used only by {@link #thread}. */
+    private final List<UUID> failing = new ArrayList<>();
+
     private Thread thread;
     private volatile boolean inRound;
     private volatile String hindrance = "";
@@ -156,7 +161,7 @@ public final class Balancer implements AutoCloseable {
         long started = services.clock().nanos();
         moves.splitAtZones();
         boolean followed = new Colocation(services, moves).follow();
-        ClusterState state = moves.gather();
+        ClusterState state = withFailingLast(moves.gather());
         ClusterLoad load = loads.load(state, Set.of());
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
         List<BalancerPolicy.Move> wanted = plan.moves();
@@ -184,9 +189,11 @@ public final class Balancer implements AutoCloseable {
             MigrationRunner.Outcome outcome = each.outcome.join();
             boolean committed = outcome.decision() == Decision.COMMITTED;
             moves.ended(each.move.from(), committed ? "" : outcome.reason());
+            failing.remove(each.move.collection().uuid());
             if (committed) {
                 moved.add(each);
             } else {
+                failing.add(each.move.collection().uuid());
                 error = outcome.reason();
             }
         }
@@ -194,6 +201,17 @@ public final class Balancer implements AutoCloseable {
         moved.forEach(each -> decisions.moved(each.move, each.bounds));
         note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved.size(), error);
         return !moved.isEmpty();
+    }
+
+    /** A shard donates one range per round, so a migration that always fails would otherwise starve later collections. */
+    private ClusterState withFailingLast(ClusterState state) {
+        failing.retainAll(
+                state.collections().stream().map(ClusterState.Collection::uuid).collect(Collectors.toSet()));
+        return new ClusterState(
+                state.shards(),
+                state.collections().stream()
+                        .sorted(Comparator.comparingInt(collection -> failing.indexOf(collection.uuid())))
+                        .toList());
     }
 
     /** Gives a database another primary whose own is to be emptied and has no chunks left. @return whether one was moved */
