@@ -3,6 +3,7 @@ package io.ostraka.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -14,12 +15,17 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import org.bson.BsonDocument;
+import org.bson.BsonMaxKey;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +82,53 @@ class TargeterTest {
         assertThat(shards(routing, "{a: 1}")).containsExactly("s0", "s1");
         assertThat(shards(routing, "{b: 4}")).hasSize(3);
         assertThat(shards(routing, "{a: {$gt: 1}, b: 4}")).contains("s2");
+    }
+
+    @Test
+    void rangesOnAnEarlierKeyStayNarrow() {
+        Routing routing = routing("{k: 1}", "{k: 'm'}", "{k: 'д'}", "{k: 'п'}", "{k: 'я'}");
+        assertThat(shards(routing, "{k: {$lt: 'c'}}")).containsExactly("s0");
+        assertThat(shards(routing, "{k: 'еж'}")).containsExactly("s2");
+        assertThat(shards(routing, "{k: {$gte: 'еда', $lt: 'еж'}}")).containsExactly("s2");
+        assertThat(shards(routing, "{k: {$gte: 'еда', $lt: 'кот'}}")).containsExactly("s2", "s4");
+    }
+
+    @Test
+    void rangesOnAnEarlierKeyReachInvalidText() {
+        Random random = new Random(1);
+        for (int round = 0; round < 3_000; round++) {
+            boolean nested = round % 4 == 0;
+            byte[] low = randomText(random);
+            byte[] high = randomText(random);
+            byte[] stored = randomText(random);
+            stored[random.nextInt(stored.length)] = (byte) random.nextInt(1, 256);
+            if (Arrays.compareUnsigned(low, stored) <= 0 && Arrays.compareUnsigned(stored, high) <= 0) {
+                BsonDocument placed = new BsonDocument("k", RawValues.withValidText(value(stored, nested)));
+                // Shard s1 owns only the stored value.
+                Routing routing = routing(
+                        "{k: 1, n: 1}",
+                        placed.toJson(),
+                        placed.append("n", new BsonMaxKey()).toJson());
+                String filter = new BsonDocument(
+                                "k", new BsonDocument("$gte", value(low, nested)).append("$lte", value(high, nested)))
+                        .toJson();
+                assertThat(shards(routing, filter))
+                        .as("%s for %s", filter, placed)
+                        .contains("s1");
+            }
+        }
+    }
+
+    private static byte[] randomText(Random random) {
+        int[] alphabet = {'a', 'é', 'я', 0xFFFD, 0x1F600};
+        int[] text = random.ints(random.nextInt(1, 4), 0, alphabet.length)
+                .map(i -> alphabet[i])
+                .toArray();
+        return new String(text, 0, text.length).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static BsonValue value(byte[] text, boolean nested) {
+        return nested ? new BsonDocument("a", RawValues.string(text)) : RawValues.string(text);
     }
 
     @Test

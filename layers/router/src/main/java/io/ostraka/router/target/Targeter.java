@@ -123,10 +123,14 @@ public final class Targeter {
         List<IndexField> fields = fields(key);
         IndexBounds bounds = IndexBounds.of(fields, filter, 0, RANGES_MAX);
         for (int i = 0; i < fields.size(); i++) {
-            if (!key.placesByBytes()
-                    && hasInvalidText(
-                            FilterBounds.of(filter, fields.get(i).path(), true).intervals())) {
-                bounds = bounds.with(i, Intervals.ALL, RANGES_MAX);
+            if (!key.placesByBytes()) {
+                Intervals matched = bounds.fields().get(i);
+                Intervals placed =
+                        hasInvalidText(FilterBounds.of(filter, fields.get(i).path(), true)
+                                        .intervals())
+                                ? Intervals.ALL
+                                : InvalidTextBounds.widen(matched);
+                bounds = placed.equals(matched) ? bounds : bounds.with(i, placed, RANGES_MAX);
             }
             BsonValue missing = key.defaults().get(key.fields().get(i));
             if (missing != null) {

@@ -165,6 +165,7 @@ class StoredDataTest {
                 }
                 assertThat(admin.refusal(move.append("toShard", "shard0"))).isEqualTo(96);
                 invalid.forEach(filter -> assertThat(collection.find(filter)).hasSize(1));
+                assertThat(collection.find(Filters.lt("k", "à"))).hasSize(invalid.size() + 1);
                 if (run == 2) {
                     assertThat(collection.deleteMany(Filters.ne("k", "valid")).getDeletedCount())
                             .isEqualTo(invalid.size());
