@@ -12,6 +12,7 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,11 +48,14 @@ final class ClusterFence {
     private final MemberProcess.Kind kind;
     private final ReplicaSet set;
     private final BooleanSupplier hasShardIdentity;
+    private final Optional<BindingCheck> binding;
 
-    ClusterFence(MemberProcess.Kind kind, ReplicaSet set, BooleanSupplier hasShardIdentity) {
+    ClusterFence(
+            MemberProcess.Kind kind, ReplicaSet set, BooleanSupplier hasShardIdentity, Optional<BindingCheck> binding) {
         this.kind = kind;
         this.set = set;
         this.hasShardIdentity = hasShardIdentity;
+        this.binding = binding;
     }
 
     List<Command<?>> around(List<Command<?>> commands) {
@@ -78,6 +82,7 @@ final class ClusterFence {
                         check.accept(operation);
                     }
                     set.identity().rejoin(operation);
+                    binding.ifPresent(BindingCheck::accept);
                     return new BsonDocument();
                 });
     }
@@ -85,6 +90,7 @@ final class ClusterFence {
     private void check(String command, Operation operation) {
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
+            binding.ifPresent(BindingCheck::enforce);
         }
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()

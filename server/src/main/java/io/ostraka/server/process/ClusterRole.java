@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +41,14 @@ final class ClusterRole {
 
     private Consumer<Operation> rejoinCheck = _ -> {};
 
+    private Optional<BindingCheck> binding = Optional.empty();
+
     private ClusterRole() {}
+
+    /** Empty unless this member was started as a shard. */
+    Optional<BindingCheck> binding() {
+        return binding;
+    }
 
     void checkRejoin(Operation operation) {
         rejoinCheck.accept(operation);
@@ -55,6 +63,10 @@ final class ClusterRole {
     static ClusterRole of(Optional<Function<CatalogStore, ConfigServer.Parts>> config, ShardServer.Parts shard) {
         ClusterRole role = new ClusterRole();
         config.ifPresent(parts -> role.lead(shard.member(), shard.clock(), parts));
+        if (config.isEmpty()) {
+            role.binding =
+                    Optional.of(new BindingCheck(shard, () -> role.shard.get().identity()));
+        }
         role.serve(shard);
         if (config.isEmpty()) {
             shard.member().set().checkRecoveryWith(operation -> role.shard.get().checkOwnership(operation));
@@ -72,8 +84,10 @@ final class ClusterRole {
                 leadership -> identity.awaitAttached(
                         new RestoreCheck(parts.client())::confirms,
                         parts.member().during(leadership))));
-        tasks.addWhen(identity::isAttached, leadership -> {
-            ShardServer leading = new ShardServer(parts);
+        BooleanSupplier mayAct =
+                () -> identity.isAttached() && binding.map(BindingCheck::passes).orElse(true);
+        tasks.addWhen(mayAct, leadership -> {
+            ShardServer leading = newShardServer(parts);
             leading.start(leadership);
             shard.set(leading);
             shardCommands.set(leading.commands());
@@ -87,8 +101,14 @@ final class ClusterRole {
         sections.put("twoPhaseCommitCoordinator", () -> shard.get().coordinatorStatistics());
     }
 
+    private ShardServer newShardServer(ShardServer.Parts parts) {
+        ShardServer server = new ShardServer(parts);
+        binding.ifPresent(check -> server.config().checkFirstContactWith(check::refreshAndEnforce));
+        return server;
+    }
+
     private void follow(ShardServer.Parts parts) {
-        ShardServer following = new ShardServer(parts);
+        ShardServer following = newShardServer(parts);
         shard.set(following);
         shardCommands.set(following.commands());
     }

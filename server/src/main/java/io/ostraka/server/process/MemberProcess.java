@@ -153,10 +153,12 @@ public final class MemberProcess implements AutoCloseable {
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
-            ClusterFence fence = new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity);
+            ClusterFence fence =
+                    new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
             foundation.serve(
                     table(analyzer, fence), fence, member, member.clock(), member.concerns(), member.rules(), analyzer);
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
+            cluster.binding().ifPresent(binding -> foundation.everySecond(binding::retryInBackground));
             foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
             foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));

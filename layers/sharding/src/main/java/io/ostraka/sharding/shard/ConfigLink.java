@@ -30,6 +30,8 @@ public final class ConfigLink {
     /** Whether what this member knew when it began to lead is not less than what the one before it had heard. */
     private volatile boolean confirmed;
 
+    private volatile Runnable firstContactCheck = () -> {};
+
     /**
      * One for a leadership.
      *
@@ -41,6 +43,11 @@ public final class ConfigLink {
         this.identity = identity;
         config = new ShardClients(
                 client.restrictedTo(ClusterProtocol.CONFIG_SET_PREFIX), _ -> connectionString(identity));
+    }
+
+    /** Sets a check that runs once the config servers reply. Every call fails until it has passed. */
+    public void checkFirstContactWith(Runnable check) {
+        firstContactCheck = check;
     }
 
     /** Rejects a request for another shard, whose former address can now belong to this member. */
@@ -89,6 +96,7 @@ public final class ConfigLink {
     public BsonDocument call(BsonDocument command, Deadline deadline) {
         if (!confirmed) {
             BsonDocument unused = heard(new ConfirmRequest().toBson(), deadline);
+            firstContactCheck.run();
             confirmed = true;
         }
         try {

@@ -94,6 +94,47 @@ class PartialRestoreTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aShardOnItsOriginalDirectoryIsRejectedUntilAddShard(boolean configStartsLater) throws IOException {
+        backUp(1);
+        for (String name : List.of("original", "restored")) {
+            members.values().forEach(MemberProcess::close);
+            restoreAndStart("config", name + "-config");
+            restoreAndStart("shard0", name);
+            try (MongoClient direct = MongoClients.create("mongodb://" + host("config"))) {
+                Awaiting.await(
+                        () -> new Admin(direct).config("shards").find().first().containsKey("replicaSetId"));
+            }
+        }
+        try (RouterProcess router =
+                        RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + host("config"));
+                MongoClient client =
+                        MongoClients.create("mongodb://" + router.address() + "/?retryReads=false&retryWrites=false")) {
+            var collection = client.getDatabase("d").getCollection("c");
+            collection.insertOne(new Document());
+            members.remove("shard0").close();
+            if (configStartsLater) {
+                members.remove("config").close();
+            }
+            start("shard0", "original");
+            if (configStartsLater) {
+                start("config", "restored-config");
+            }
+            assertThatThrownBy(collection::countDocuments).hasMessageContaining("another replica set ID");
+            assertThatThrownBy(() -> collection.insertOne(new Document()))
+                    .hasMessageContaining("another replica set ID");
+
+            new Admin(client).run(new Document("addShard", "shard0/" + host("shard0")));
+            assertThat(collection.countDocuments()).isOne();
+            new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+            members.remove("shard0").close();
+            start("shard0", "original");
+            assertThat(collection.countDocuments()).isOne();
+        }
+    }
+
     @Test
     void aLateShardIsAdmittedOnlyByAConfigServerOfTheSameRestore() throws IOException {
         backUp(2);
@@ -186,11 +227,15 @@ class PartialRestoreTest {
                 new ArrayList<>(List.of("restore", "--from", directory.resolve("archive"), "--to", target));
         SETS.subList(0, shardCount + 1).forEach(each -> arguments.add("--host=" + each + "=" + host(each)));
         ToolRun.succeeds(arguments.toArray());
+        start(set, name);
+    }
+
+    private void start(String set, String name) {
         members.put(
                 set,
                 InProcess.start(
                         set.equals("config") ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
-                        target.resolve(set),
+                        directory.resolve(name).resolve(set),
                         set,
                         port + SETS.indexOf(set),
                         resources,
