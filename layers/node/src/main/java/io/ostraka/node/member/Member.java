@@ -217,8 +217,6 @@ public final class Member implements AutoCloseable {
                 "out-clean-up", leadership -> new TemporaryCollectionCleaner(parts, during(leadership)).run()));
         tasks.add(tasks.supervised("member-disks", leadership -> MemberDisks.watch(set, during(leadership))));
         tasks.add(tasks.supervised(
-                "deletion-headroom", leadership -> MemberDisks.watchHeadroom(set, during(leadership))));
-        tasks.add(tasks.supervised(
                 "time-series-metadata",
                 leadership -> new MetadataSorter(
                                 parts, editor(new Bypass(true, true)), () -> context(() -> {}), during(leadership))

@@ -1,14 +1,19 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.operation.Operation;
-import io.ostraka.storage.directory.DeletionSpace;
 import io.ostraka.storage.directory.DeletionSpace.Headroom;
+import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.DiskReserve.Capacity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -29,15 +34,48 @@ public final class MemberDisks {
     /** The field in which a member reports its {@link Headroom}. Earlier releases omit it. */
     static final String HEADROOM_FIELD = "diskHeadroom";
 
-    /** Once a majority has this capacity, the remaining members are not polled. */
-    private static final long AMPLE_BYTES = 1L << 30;
-
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Deletions since the last poll count at their worst case, so rare polls would reject deletions that fit. */
-    private static final Duration HEADROOM_INTERVAL = Duration.ofMillis(100);
+    /** Applies while the majority lacks space, and during bulk deletions, which count at their worst until a poll. */
+    private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private MemberDisks() {}
+    private static final long BULK_DELETION_BYTES = 1 << 20;
+
+    private final ReplicaSet set;
+    private final DiskReserve reserve;
+    private final Operation operation;
+    private final Map<String, CompletableFuture<Void>> requests = new HashMap<>();
+
+    /** The last result by host: absent before the first one, and empty for an unreachable member. */
+    private final Map<String, Optional<Report>> reports = new ConcurrentHashMap<>();
+
+    private record Report(MemberProbe probe, long admittedBefore) {
+        Capacity capacity() {
+            return new Capacity(probe.host(), bytes(CAPACITY_FIELD));
+        }
+
+        Headroom headroom() {
+            return new Headroom(probe.host(), bytes(HEADROOM_FIELD), admittedBefore);
+        }
+
+        boolean isFull() {
+            return !probe.hasDiskSpace();
+        }
+
+        boolean isPaused() {
+            return MemberDisks.isPaused(probe.status());
+        }
+
+        private long bytes(String field) {
+            return probe.status().getInt64(field, new BsonInt64(Long.MAX_VALUE)).getValue();
+        }
+    }
+
+    private MemberDisks(ReplicaSet set, Operation operation) {
+        this.set = set;
+        this.operation = operation;
+        reserve = set.parts().reserve();
+    }
 
     /** Whether this member has paused replication for lack of disk space. */
     public static boolean isPaused(ReplicaSet set) {
@@ -52,92 +90,94 @@ public final class MemberDisks {
 
     /** Polls the other voting members until the operation is killed. */
     public static void watch(ReplicaSet set, Operation operation) {
+        MemberDisks disks = new MemberDisks(set, operation);
         try {
             while (true) {
-                if (!set.group().isAlone()) {
-                    poll(set, operation);
-                }
-                operation.sleep(POLL_INTERVAL);
+                disks.runRound();
             }
         } finally {
-            set.parts().reserve().setFullMembers(List.of());
-            set.parts().reserve().setPausedMembers(List.of());
-            set.parts().reserve().setMajorityCapacity(Capacity.UNLIMITED);
-            set.parts().reserve().deletions().limitBy(Optional.empty());
+            var _ = disks.limitWrites(List.of(), 0);
         }
     }
 
-    /** Polls the secondary that limits deletions. It runs beside {@link #watch}, which an unreachable member delays. */
-    public static void watchHeadroom(ReplicaSet set, Operation operation) {
-        DeletionSpace deletions = set.parts().reserve().deletions();
-        while (true) {
-            operation.sleep(set.group().isAlone() ? POLL_INTERVAL : HEADROOM_INTERVAL);
-            long admitted = deletions.admittedBytes();
-            deletions
-                    .limitingHost()
-                    .flatMap(host -> voters(set).stream()
-                            .filter(member -> member.host().equals(host))
-                            .findFirst())
-                    .flatMap(member -> set.about(member, operation).map(status -> headroom(member, status, admitted)))
-                    .ifPresent(deletions::refresh);
+    private void runRound() {
+        if (set.group().isAlone()) {
+            operation.sleep(POLL_INTERVAL);
+            return;
         }
-    }
-
-    private static Headroom headroom(SetConfig.Member member, BsonDocument status, long admitted) {
-        return new Headroom(
-                member.host(),
-                status.getInt64(HEADROOM_FIELD, new BsonInt64(Long.MAX_VALUE)).getValue(),
-                admitted);
-    }
-
-    private static List<SetConfig.Member> voters(ReplicaSet set) {
-        return set.config().map(SetConfig::members).orElse(List.of()).stream()
+        List<SetConfig.Member> voters = set.config().map(SetConfig::members).orElse(List.of()).stream()
                 .filter(SetConfig.Member::votes)
+                .toList();
+        List<SetConfig.Member> others = voters.stream()
+                .filter(member -> !set.self().equals(Optional.of(member)))
+                .toList();
+        long admitted = reserve.deletions().admittedBytes();
+        poll(others, admitted);
+        for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
+            boolean enough = limitWrites(lastReports(others), voters.size() / 2);
+            operation.sleep(FAST_POLL_INTERVAL);
+            if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_DELETION_BYTES) {
+                return;
+            }
+        }
+    }
+
+    /** Polls in parallel and waits only briefly, so that a stalled member does not delay the reports of the others. */
+    private void poll(List<SetConfig.Member> members, long admitted) {
+        requests.values().removeIf(CompletableFuture::isDone);
+        List<CompletableFuture<Void>> started = new ArrayList<>();
+        for (SetConfig.Member member : members) {
+            if (!requests.containsKey(member.host())) {
+                started.add(CompletableFuture.runAsync(() -> request(member, admitted), Thread::startVirtualThread));
+                requests.put(member.host(), started.getLast());
+            }
+        }
+        var _ = operation.waitFor(
+                CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new)), FAST_POLL_INTERVAL.toNanos());
+    }
+
+    private void request(SetConfig.Member member, long admitted) {
+        reports.put(
+                member.host(),
+                set.about(member, operation)
+                        .map(status -> new Report(new MemberProbe(member.host(), status), admitted)));
+    }
+
+    private List<Report> lastReports(List<SetConfig.Member> members) {
+        List<String> hosts = members.stream().map(SetConfig.Member::host).toList();
+        reports.keySet().retainAll(hosts);
+        // A paused member has no space left to protect, so it must not fail writes just by replying first.
+        boolean complete = reports.keySet().containsAll(hosts);
+        return hosts.stream()
+                .flatMap(host -> reports.getOrDefault(host, Optional.empty()).stream())
+                .filter(report -> complete || !report.isPaused())
                 .toList();
     }
 
-    private static void poll(ReplicaSet set, Operation operation) {
-        List<SetConfig.Member> voters = voters(set);
-        DeletionSpace deletions = set.parts().reserve().deletions();
-        List<Headroom> headrooms = new ArrayList<>();
-        List<String> full = new ArrayList<>();
-        List<String> paused = new ArrayList<>();
-        List<Capacity> withSpace = new ArrayList<>(List.of(Capacity.UNLIMITED));
-        int majority = voters.size() / 2 + 1;
-        for (SetConfig.Member member : voters) {
-            if (!set.self().equals(Optional.of(member))) {
-                long admitted = deletions.admittedBytes();
-                Optional<BsonDocument> status = set.about(member, operation);
-                if (status.isPresent() && isPaused(status.get())) {
-                    paused.add(member.host());
-                }
-                if (status.isPresent() && BsonBoolean.TRUE.equals(status.get().get(FULL_FIELD))) {
-                    full.add(member.host());
-                    if (new MemberProbe(member.host(), status.get()).acknowledgesWrites()) {
-                        headrooms.add(headroom(member, status.get(), admitted));
-                    }
-                } else if (status.isPresent() && new MemberProbe(member.host(), status.get()).acknowledgesWrites()) {
-                    long bytes = status.get()
-                            .getInt64(CAPACITY_FIELD, new BsonInt64(Long.MAX_VALUE))
-                            .getValue();
-                    withSpace.add(new Capacity(member.host(), bytes));
-                }
-            }
-            if (withSpace.stream().filter(each -> each.bytes() >= AMPLE_BYTES).count() >= majority) {
-                break;
-            }
-        }
-        withSpace.sort(Comparator.comparingLong(Capacity::bytes).reversed());
-        boolean enough = withSpace.size() >= majority;
-        set.parts().reserve().setMajorityCapacity(enough ? withSpace.get(majority - 1) : Capacity.UNLIMITED);
-        int replicating = withSpace.size() + full.size() - paused.size();
-        set.parts().reserve().setPausedMembers(replicating >= majority ? List.of() : paused);
-        set.parts().reserve().setFullMembers(enough ? List.of() : full);
-        // The majority takes the missing members from those with the most headroom.
-        Comparator<Headroom> bySize = Comparator.comparingLong(Headroom::bytes);
-        deletions.limitBy(headrooms.stream()
+    /** Sets the limits for a majority with {@code needed} secondaries. Returns whether they are above their reserves. */
+    private boolean limitWrites(List<Report> all, int needed) {
+        List<Report> secondaries = all.stream()
+                .filter(report -> report.probe().acknowledgesWrites())
+                .toList();
+        boolean enough = hosts(secondaries, report -> !report.isFull()).size() >= needed;
+        boolean replicating = hosts(secondaries, report -> !report.isPaused()).size() >= needed;
+        reserve.setPausedMembers(replicating ? List.of() : hosts(all, Report::isPaused));
+        reserve.setFullMembers(enough ? List.of() : hosts(all, Report::isFull));
+        Comparator<Capacity> bySize = Comparator.comparingLong(Capacity::bytes);
+        reserve.setMajorityCapacity(secondaries.stream()
+                .map(Report::capacity)
                 .sorted(bySize.reversed())
-                .limit(Math.max(0, majority - withSpace.size()))
-                .min(bySize));
+                .limit(needed)
+                .min(bySize)
+                .orElse(Capacity.UNLIMITED));
+        reserve.deletions().limitBy(secondaries.stream().map(Report::headroom).toList(), needed);
+        return enough;
+    }
+
+    private static List<String> hosts(List<Report> reports, Predicate<Report> condition) {
+        return reports.stream()
+                .filter(condition)
+                .map(report -> report.probe().host())
+                .toList();
     }
 }

@@ -51,9 +51,12 @@ final class DiskDemand {
     void admit(DiskReserve reserve, long bytes, long pendingBytes) {
         if (addsData()) {
             reserve.admit(bytes, pendingBytes);
-        } else if (addsPreImages) {
+            return;
+        }
+        if (addsPreImages) {
             reserve.admitPreImages(bytes, pendingBytes);
-        } else if (deletesUserData) {
+        }
+        if (deletesUserData) {
             reserve.admitDeletion(deletedKeys, bytes, pendingBytes);
         }
     }

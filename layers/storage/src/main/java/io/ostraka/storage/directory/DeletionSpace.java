@@ -1,6 +1,8 @@
 package io.ostraka.storage.directory;
 
 import io.ostraka.core.error.ErrorCode;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -46,27 +48,21 @@ public final class DeletionSpace {
         return admittedBytes.get();
     }
 
-    /** Returns the secondary that limits deletions. */
-    public Optional<String> limitingHost() {
-        return secondary.map(Headroom::host);
+    /** Limits deletions to what fits on the {@code needed} secondaries that have the most headroom left. */
+    public void limitBy(List<Headroom> secondaries, int needed) {
+        long admitted = admittedBytes.get();
+        Comparator<Headroom> byRemaining = Comparator.comparingLong(
+                headroom -> headroom.bytes() - DiskReserve.COPIES * (admitted - headroom.admittedBefore()));
+        secondary = secondaries.stream()
+                .sorted(byRemaining.reversed())
+                .limit(needed)
+                .min(byRemaining);
     }
 
-    /** Selects the secondary that limits deletions. Only {@link #refresh} changes its headroom from then on. */
-    public synchronized void limitBy(Optional<Headroom> next) {
-        if (!limitingHost().equals(next.map(Headroom::host))) {
-            secondary = next;
-        }
-    }
-
-    /** Updates the headroom of a secondary, unless it no longer limits deletions. */
-    public synchronized void refresh(Headroom next) {
-        secondary = secondary.map(old -> old.host().equals(next.host()) ? next : old);
-    }
-
-    void admit(int keys, long bytes, long pendingBytes, boolean diskLow) {
+    void admit(int keys, long bytes, long pendingBytes, boolean usesReserve) {
         long margin = Math.clamp(
                 Math.min(MARGIN_KEYS * bytes / keys, MARGIN_FACTOR * bytes), MIN_MARGIN_BYTES, MAX_MARGIN_BYTES);
-        if (diskLow) {
+        if (usesReserve) {
             check("the primary", DiskReserve.COPIES * pendingBytes + margin, freeAfterFlush.getAsLong());
         }
         secondary.ifPresent(headroom -> {

@@ -150,7 +150,7 @@ public final class DiskReserve {
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
     public void admitDeletion(int keys, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
-        deletions.admit(keys, bytes, pendingBytes, isReached());
+        deletions.admit(keys, bytes, pendingBytes, spareBytes() < COPIES * pendingBytes);
     }
 
     public DeletionSpace deletions() {

@@ -1,10 +1,10 @@
 package io.ostraka.storage.directory;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.time.Clock;
 import io.ostraka.storage.directory.DeletionSpace.Headroom;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DeletionSpaceTest {
@@ -36,16 +36,32 @@ class DeletionSpaceTest {
     void deletionsCountAgainstASecondaryUntilItReportsAgain() {
         DeletionSpace space = new DeletionSpace(() -> 1L << 40);
         Headroom first = new Headroom("b:27017", 12 * MB, 0);
-        space.limitBy(Optional.of(first));
+        space.limitBy(List.of(first), 1);
         space.admit(20_000, MB, MB, false);
         assertThatThrownBy(() -> space.admit(20_000, MB, MB, false)).hasMessageContaining("on b:27017");
 
-        space.refresh(new Headroom("b:27017", 11 * MB, space.admittedBytes()));
-        space.limitBy(Optional.of(first));
+        space.limitBy(List.of(new Headroom("b:27017", 11 * MB, space.admittedBytes())), 1);
+        space.admit(20_000, MB, MB, false);
+    }
+
+    @Test
+    void aStalledSecondaryDoesNotLimitDeletionsThatFitOnAnother() {
+        DeletionSpace space = new DeletionSpace(() -> 1L << 40);
+        space.admit(20_000, 100 * MB, 100 * MB, false);
+        List<Headroom> secondaries =
+                List.of(new Headroom("b:27017", 400 * MB, 0), new Headroom("c:27017", 300 * MB, 100 * MB));
+        space.limitBy(secondaries, 1);
         space.admit(20_000, MB, MB, false);
 
-        space.limitBy(Optional.empty());
-        space.refresh(first);
-        assertThat(space.limitingHost()).isEmpty();
+        space.limitBy(secondaries, 2);
+        assertThatThrownBy(() -> space.admit(20_000, MB, MB, false)).hasMessageContaining("on b:27017");
+    }
+
+    @Test
+    void aLargeDeletionIsCheckedAboveTheReserve() {
+        DiskReserve reserve = new DiskReserve(() -> 290 * MB, 256 * MB, Clock.SYSTEM);
+        reserve.admitDeletion(400, 20 * MB, 20 * MB);
+        assertThatThrownBy(() -> reserve.admitDeletion(3_600, 180 * MB, 180 * MB))
+                .hasMessageContaining("on the primary");
     }
 }

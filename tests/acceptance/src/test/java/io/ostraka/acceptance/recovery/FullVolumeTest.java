@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.MongoServerException;
+import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -22,7 +23,9 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +49,12 @@ class FullVolumeTest {
     private final List<Path> volumes = new ArrayList<>();
     private final Random random = new Random(1);
 
+    @BeforeEach
+    void requireUserNamespaces() throws IOException, InterruptedException {
+        assumeTrue(
+                new ProcessBuilder(onVolume(root, 1, List.of("true"))).start().waitFor() == 0, "needs user namespaces");
+    }
+
     @AfterEach
     void close() {
         processes.forEach(ChildProcess::close);
@@ -53,27 +62,18 @@ class FullVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"900, 900", "3000, 900", "900, 3000"})
-    void deletesLeaveRoomForADrop(int primaryMegabytes, int secondaryMegabytes)
-            throws IOException, InterruptedException {
-        assumeTrue(
-                new ProcessBuilder(onVolume(root, 1, List.of("true"))).start().waitFor() == 0, "needs user namespaces");
+    void deletesLeaveRoomForADrop(int primaryMegabytes, int secondaryMegabytes) throws IOException {
         String primary = start(primaryMegabytes);
-        List<Document> members = List.of(
-                new Document("_id", 0).append("host", primary),
-                new Document("_id", 1).append("host", start(secondaryMegabytes)).append("priority", 0));
-        try (MongoClient client =
-                MongoClients.create("mongodb://" + primary + "/?directConnection=true&timeoutMS=40000")) {
-            client.getDatabase("admin")
-                    .runCommand(new Document("replSetInitiate", new Document("_id", "r").append("members", members)));
-            Awaiting.await(() -> new Admin(client).run("{hello: 1}").getBoolean("isWritablePrimary"));
+        List<Document> members = List.of(member(0, primary, 1), member(1, start(secondaryMegabytes), 0));
+        try (MongoClient client = connect(primary)) {
+            initiate(client, members);
             MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
-            assertThatThrownBy(() -> fill(data)).hasMessageContaining("disk");
+            assertThatThrownBy(() -> insert(data, Integer.MAX_VALUE)).hasMessageContaining("disk");
             long stored = data.estimatedDocumentCount();
 
             List<Path> fillers = new ArrayList<>();
             for (int i = 0; i < members.size(); i++) {
-                try (MongoClient member = MongoClients.create(
-                        "mongodb://" + members.get(i).getString("host") + "/?directConnection=true")) {
+                try (MongoClient member = connect(members.get(i).getString("host"))) {
                     new Admin(member).run("{fsync: 1}");
                 }
                 if ((i == 0 ? primaryMegabytes : secondaryMegabytes) == SMALL_MEGABYTES) {
@@ -93,6 +93,72 @@ class FullVolumeTest {
             }
             Awaiting.await(() -> acceptsInserts(data));
         }
+    }
+
+    @Test
+    void preImagesDoNotFillASmallerSecondary() throws IOException {
+        String primary = start(3000);
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1), member(1, start(SMALL_MEGABYTES), 0)));
+            client.getDatabase("d")
+                    .runCommand(Document.parse("{create: 'c', changeStreamPreAndPostImages: {enabled: true}}"));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data, 100);
+            takeSpace(volumes.get(1));
+            Awaiting.await(() -> !acceptsInserts(data));
+
+            assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("disk");
+            data.drop();
+        }
+    }
+
+    @Test
+    void aStalledMemberDoesNotHideAFullOneFromANewPrimary() throws IOException, InterruptedException {
+        String stalled = start(3000);
+        String successor = start(3000);
+        String small = start(SMALL_MEGABYTES);
+        try (MongoClient first = connect(stalled);
+                MongoClient second = connect(successor);
+                MongoClient third = connect(small)) {
+            initiate(first, List.of(member(0, stalled, 2), member(1, successor, 1), member(2, small, 0)));
+            insert(first.getDatabase("d").getCollection("c").withWriteConcern(WriteConcern.W3), 500);
+            new Admin(third).run("{fsync: 1}");
+            takeSpace(volumes.get(2));
+
+            assertThat(new ProcessBuilder(
+                                    "kill",
+                                    "-STOP",
+                                    Long.toString(processes.getFirst().pid()))
+                            .start()
+                            .waitFor())
+                    .isZero();
+            try {
+                awaitPrimary(second);
+                MongoCollection<Document> data = second.getDatabase("d").getCollection("c");
+                assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("on " + small);
+                data.drop();
+            } finally {
+                processes.getFirst().kill();
+            }
+        }
+    }
+
+    private static MongoClient connect(String host) {
+        return MongoClients.create("mongodb://" + host + "/?directConnection=true&timeoutMS=40000");
+    }
+
+    private static Document member(int id, String host, int priority) {
+        return new Document("_id", id).append("host", host).append("priority", priority);
+    }
+
+    private static void initiate(MongoClient client, List<Document> members) {
+        client.getDatabase("admin")
+                .runCommand(new Document("replSetInitiate", new Document("_id", "r").append("members", members)));
+        awaitPrimary(client);
+    }
+
+    private static void awaitPrimary(MongoClient client) {
+        Awaiting.await(() -> new Admin(client).run("{hello: 1}").getBoolean("isWritablePrimary"));
     }
 
     private static void deleteWhileAllowed(Supplier<DeleteResult> delete) {
@@ -127,9 +193,9 @@ class FullVolumeTest {
         }
     }
 
-    private void fill(MongoCollection<Document> data) {
+    private void insert(MongoCollection<Document> data, int count) {
         byte[] key = new byte[KEY_BYTES];
-        while (true) {
+        for (int i = 0; i < count; i++) {
             random.nextBytes(key);
             data.insertOne(new Document("_id", key));
         }
