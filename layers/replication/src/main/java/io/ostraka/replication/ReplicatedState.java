@@ -39,6 +39,11 @@ public interface ReplicatedState {
     /** Writes all of it, with its position, to a folder that does not exist yet. */
     void save(Path folder);
 
+    /** Whether the volume of an existing directory has room for what {@link #save} writes. */
+    default boolean hasRoomToSave(Path directory) {
+        return true;
+    }
+
     /** Whether the disk has room for an ordinary batch and {@code extraBytes}. Runs concurrently with the other methods, and does not block. */
     default boolean hasRoom(long extraBytes) {
         return true;

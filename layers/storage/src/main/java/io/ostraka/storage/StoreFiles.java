@@ -268,6 +268,29 @@ public final class StoreFiles {
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }
 
+    /** Whether a checkpoint fits in a directory. On another volume, it copies the tables instead of linking them. */
+    public boolean hasRoomForCheckpoint(Path target) {
+        long needed = engine.property("live-sst-files-size") + flushBytes() + MIN_HEADROOM_BYTES;
+        if (target.toFile().getUsableSpace() >= needed || !isOnAnotherVolume(target)) {
+            return true;
+        }
+        LogEvent.log(
+                LOG.atWarn(),
+                20_000_919,
+                "Cannot truncate the Raft log: a checkpoint needs {bytes} free bytes in {directory}. Enlarge that volume, or keep raft/ and db/ on the same one",
+                needed,
+                target);
+        return false;
+    }
+
+    private boolean isOnAnotherVolume(Path target) {
+        try {
+            return !Files.getFileStore(target).equals(Files.getFileStore(directory()));
+        } catch (IOException unknown) {
+            return false; // Some containers hide their mount points.
+        }
+    }
+
     /** Returns the disk space below which a primary must reject writes that add data. */
     public long workingBytes() {
         // Each other store keeps writing until it next samples the free space.

@@ -284,6 +284,11 @@ public final class StateMachine implements ReplicatedState {
     }
 
     @Override
+    public boolean hasRoomToSave(Path directory) {
+        return engine.files().hasRoomForCheckpoint(directory);
+    }
+
+    @Override
     public boolean hasRoom(long extraBytes) {
         return engine.files().hasRoom(extraBytes);
     }

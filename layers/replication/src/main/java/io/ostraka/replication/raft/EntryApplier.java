@@ -202,7 +202,8 @@ final class EntryApplier extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
-            if (!retention.defersCheckpoint(at.getIndex())) {
+            if (!retention.defersCheckpoint(at.getIndex())
+                    && state.hasRoomToSave(checkpoints.getSnapshotDir().toPath())) {
                 checkpoints.take(at, directory -> {
                     state.save(directory);
                     kept.saveIn(directory);

@@ -143,6 +143,18 @@ class FullVolumeTest {
         }
     }
 
+    @Test
+    void aCheckpointDoesNotFillASeparateRaftVolume() throws IOException {
+        String primary = start(3000);
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1), member(1, start(620, true), 0)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            assertThatThrownBy(() -> insert(data, Integer.MAX_VALUE)).hasMessageContaining("disk");
+            Awaiting.await(() -> processes.getLast().output().contains("Cannot truncate the Raft log"));
+            data.drop();
+        }
+    }
+
     private static MongoClient connect(String host) {
         return MongoClients.create("mongodb://" + host + "/?directConnection=true&timeoutMS=40000");
     }
@@ -202,8 +214,13 @@ class FullVolumeTest {
     }
 
     private String start(int megabytes) throws IOException {
+        return start(megabytes, false);
+    }
+
+    private String start(int megabytes, boolean onlyRaft) throws IOException {
         String port = Integer.toString(ChildProcess.freePorts(1));
         Path directory = Files.createDirectory(root.resolve(port));
+        Path volume = onlyRaft ? Files.createDirectory(root.resolve(port + "-raft")) : directory;
         List<String> server = ChildProcess.command(
                 ChildProcess.classPath(),
                 "io.ostraka.server.cli.Main",
@@ -214,9 +231,12 @@ class FullVolumeTest {
                 directory.toString(),
                 "--port",
                 port);
-        processes.add(ChildProcess.startCommand(
-                onVolume(directory, megabytes, server), line -> line.contains("\"id\": 23016")));
-        volumes.add(Path.of("/proc/" + processes.getLast().pid() + "/root" + directory));
+        processes.add(
+                ChildProcess.startCommand(onVolume(volume, megabytes, server), line -> line.contains("\"id\": 23016")));
+        if (onlyRaft) {
+            Files.createSymbolicLink(directory.resolve("raft"), volume);
+        }
+        volumes.add(Path.of("/proc/" + processes.getLast().pid() + "/root" + volume));
         return "127.0.0.1:" + port;
     }
 
