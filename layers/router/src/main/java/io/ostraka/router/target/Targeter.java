@@ -58,14 +58,24 @@ public final class Targeter {
     private Targeter() {}
 
     /** @param collation the request's; another than the simple one makes strings equal that lie in different chunks */
-    public static Target of(Routing routing, Filter original, Optional<RawDocument> collation) {
+    public static Target of(Routing routing, Filter filter, Optional<RawDocument> collation) {
+        return target(routing, filter, collation, /* validTextOnly= */ false);
+    }
+
+    /** Omits the shards that a range reaches only through {@link InvalidTextBounds}. */
+    public static Target ofValidText(Routing routing, Filter filter, Optional<RawDocument> collation) {
+        return target(routing, filter, collation, /* validTextOnly= */ true);
+    }
+
+    private static Target target(
+            Routing routing, Filter original, Optional<RawDocument> collation, boolean validTextOnly) {
         if (routing.table().isEmpty()) {
             return new Target(routing.shards(), Optional.empty());
         }
         RoutingTable table = routing.table().get();
         Filter filter = Filters.normalize(original);
         Collation rules = routing.collation(collation);
-        IndexBounds bounds = bounds(table.key(), filter, rules);
+        IndexBounds bounds = bounds(table.key(), filter, rules, validTextOnly);
         if (bounds.ranges().isEmpty()) {
             // Nothing can match; one shard is asked so that its answer has the right shape.
             return new Target(Set.of(table.shards().iterator().next()), Optional.empty());
@@ -81,7 +91,7 @@ public final class Targeter {
             Set<ShardId> exact = new TreeSet<>();
             // Combined bounds would pair one branch's first field with another's second.
             for (Filter branch : filter instanceof Filter.Or(var branches) ? branches : List.of(filter)) {
-                addOwners(table, fromMinKey(bounds(table.key(), branch, rules)), exact);
+                addOwners(table, fromMinKey(bounds(table.key(), branch, rules, validTextOnly)), exact);
             }
             owners = exact.isEmpty() ? owners : exact;
         }
@@ -114,12 +124,18 @@ public final class Targeter {
         }
     }
 
-    private static IndexBounds bounds(ShardKey key, Filter filter, Collation collation) {
-        return collation.isSimple() ? bounds(key, filter) : collatedBounds(key, FilterFolding.fold(filter, collation));
+    private static IndexBounds bounds(ShardKey key, Filter filter, Collation collation, boolean validTextOnly) {
+        return collation.isSimple()
+                ? bounds(key, filter, validTextOnly)
+                : collatedBounds(key, FilterFolding.fold(filter, collation));
+    }
+
+    private static IndexBounds bounds(ShardKey key, Filter filter) {
+        return bounds(key, filter, /* validTextOnly= */ false);
     }
 
     /** Where matching documents are placed: what matches null may match a missing field, which is placed by its default. */
-    private static IndexBounds bounds(ShardKey key, Filter filter) {
+    private static IndexBounds bounds(ShardKey key, Filter filter, boolean validTextOnly) {
         List<IndexField> fields = fields(key);
         IndexBounds bounds = IndexBounds.of(fields, filter, 0, RANGES_MAX);
         for (int i = 0; i < fields.size(); i++) {
@@ -129,7 +145,7 @@ public final class Targeter {
                         hasInvalidText(FilterBounds.of(filter, fields.get(i).path(), true)
                                         .intervals())
                                 ? Intervals.ALL
-                                : InvalidTextBounds.widen(matched);
+                                : validTextOnly ? matched : InvalidTextBounds.widen(matched);
                 bounds = placed.equals(matched) ? bounds : bounds.with(i, placed, RANGES_MAX);
             }
             BsonValue missing = key.defaults().get(key.fields().get(i));

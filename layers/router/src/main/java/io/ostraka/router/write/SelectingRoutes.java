@@ -79,7 +79,10 @@ final class SelectingRoutes {
                 : Optional.empty();
         if (fresh.isPresent()) {
             // Only where all that matches lies on the shard of the new document can one shard decide to make it.
-            if (target.isSingle() && target.single().equals(fresh.get())) {
+            // Counting shards that could hold only invalid UTF-8 would reject most non-ASCII ranges on an earlier key.
+            if (Targeter.ofValidText(routing, filter, statement.collation())
+                    .shards()
+                    .equals(Set.of(fresh.get()))) {
                 return new Route.One(fresh.get(), statement.raw());
             }
             throw SHARD_KEY_NOT_FOUND.because(

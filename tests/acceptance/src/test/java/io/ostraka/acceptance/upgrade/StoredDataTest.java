@@ -1,12 +1,15 @@
 package io.ostraka.acceptance.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.bson.RawDocument;
@@ -172,6 +175,27 @@ class StoredDataTest {
                     admin.run(move);
                 }
             }
+        }
+    }
+
+    @Test
+    void aMultiUpsertAcceptsANonAsciiRangeWithinOneShardOfAnEarlierKey() throws IOException {
+        unzip("format5-members1.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+            admin.run("{moveRange: 'd.c', min: {k: 'п'}, max: {k: {$maxKey: 1}}, toShard: 'shard1'}");
+            var collection = client.getDatabase("d").getCollection("c");
+            var update = Updates.combine(Updates.inc("n", 1), Updates.setOnInsert("k", "да"));
+            UpdateOptions upsert = new UpdateOptions().upsert(true);
+            collection.updateMany(Filters.lt("k", "ж"), update, upsert);
+            collection.updateMany(Filters.lt("k", "ж"), update, upsert);
+            assertThatThrownBy(() -> collection.updateMany(Filters.lt("k", "я"), update, upsert))
+                    .hasMessageContaining("full shard key");
+            assertThat(collection.find().map(each -> each.getInteger("n"))).containsExactly(2);
         }
     }
 
