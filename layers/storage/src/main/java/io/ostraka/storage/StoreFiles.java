@@ -268,19 +268,14 @@ public final class StoreFiles {
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }
 
-    /** Whether a checkpoint fits in a directory. On another volume, it copies the tables instead of linking them. */
-    public boolean hasRoomForCheckpoint(Path target) {
+    /** Throws OutOfDiskSpace unless a checkpoint fits in a directory. On another volume, it copies the tables instead of linking them. */
+    public void checkRoomForCheckpoint(Path target) {
         long needed = engine.property("live-sst-files-size") + flushBytes() + MIN_HEADROOM_BYTES;
-        if (target.toFile().getUsableSpace() >= needed || !isOnAnotherVolume(target)) {
-            return true;
+        if (target.toFile().getUsableSpace() < needed && isOnAnotherVolume(target)) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "A checkpoint needs %d free bytes in %s, because db/ is on another volume. Keep the data directory on one volume, or enlarge that one.",
+                    needed, target);
         }
-        LogEvent.log(
-                LOG.atWarn(),
-                20_000_919,
-                "Cannot truncate the Raft log: a checkpoint needs {bytes} free bytes in {directory}. Enlarge that volume, or keep raft/ and db/ on the same one",
-                needed,
-                target);
-        return false;
     }
 
     private boolean isOnAnotherVolume(Path target) {

@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.HybridClock;
@@ -285,7 +286,13 @@ public final class StateMachine implements ReplicatedState {
 
     @Override
     public boolean hasRoomToSave(Path directory) {
-        return engine.files().hasRoomForCheckpoint(directory);
+        try {
+            engine.files().checkRoomForCheckpoint(directory);
+            return true;
+        } catch (CommandException e) {
+            LogEvent.log(LOG.atWarn(), 20_000_919, "Cannot truncate the Raft log: {reason}", e.getMessage());
+            return false;
+        }
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -368,6 +370,11 @@ public final class SetChanges {
 
     /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
     void grow(Operation operation) {
+        Path log = RaftFolder.of(set.parts().folder());
+        set.parts()
+                .engine()
+                .files()
+                .checkRoomForCheckpoint(Files.exists(log) ? log : set.parts().folder());
         grow(0, operation);
     }
 

@@ -155,6 +155,23 @@ class FullVolumeTest {
         }
     }
 
+    @Test
+    void aSecondMemberIsRejectedIfTheFirstCheckpointDoesNotFit() throws IOException {
+        String primary = start(400, true);
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            new Admin(client).run("{setParameter: 1, diskReserveMegabytes: 100}");
+            insert(data, 1500);
+            Document config = new Document("_id", "r")
+                    .append("version", 2)
+                    .append("members", List.of(member(0, primary, 1), member(1, start(3000), 0)));
+            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
+                    .hasMessageContaining("A checkpoint needs");
+            assertThat(acceptsInserts(data)).isTrue();
+        }
+    }
+
     private static MongoClient connect(String host) {
         return MongoClients.create("mongodb://" + host + "/?directConnection=true&timeoutMS=40000");
     }
