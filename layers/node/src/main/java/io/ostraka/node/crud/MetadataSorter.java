@@ -28,6 +28,7 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,7 @@ public final class MetadataSorter {
                             found,
                             series.namespace());
                 }
-            } catch (CommandException e) {
+            } catch (CommandException | StorageFailure e) {
                 operation.checkAlive();
                 clean = false;
                 LogEvent.log(

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
@@ -28,6 +29,7 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,8 @@ import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds and drops indexes. A build locks the collection exclusively only at its start and end. In between it scans
@@ -44,6 +48,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class IndexWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexWriter.class);
+
     /** The result of {@code createIndexes}. */
     public record Created(int before, int after, boolean createdCollection) {}
 
@@ -267,7 +273,14 @@ public final class IndexWriter {
                     try {
                         build(entry.namespace(), index.ident(), operation);
                         finish(entry.namespace(), List.of(index.ident()), operation);
-                    } catch (io.ostraka.core.error.CommandException | OutOfMemoryError failed) {
+                    } catch (io.ostraka.core.error.CommandException | StorageFailure | OutOfMemoryError failed) {
+                        LogEvent.log(
+                                LOG.atWarn(),
+                                20_001_383,
+                                "The resumed build of index {index} on {namespace} failed: {reason}",
+                                index.name(),
+                                entry.namespace(),
+                                failed.getMessage());
                         abandon(entry.namespace(), List.of(index.ident()), term);
                     }
                 }

@@ -13,11 +13,13 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 
@@ -66,7 +68,7 @@ final class KeyScan implements AutoCloseable {
     Slice next() {
         fill();
         Task task = tasks.getFirst();
-        Slice slice = operation.await(task.slice());
+        Slice slice = await(task);
         tasks.removeFirst();
         if (!slice.last()) {
             if (slice.upTo() < task.to()) {
@@ -76,6 +78,14 @@ final class KeyScan implements AutoCloseable {
             fill();
         }
         return slice;
+    }
+
+    private Slice await(Task task) {
+        try {
+            return operation.await(task.slice());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof StorageFailure damage ? damage : e;
+        }
     }
 
     private void fill() {

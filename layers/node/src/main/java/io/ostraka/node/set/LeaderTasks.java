@@ -5,6 +5,7 @@ import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public final class LeaderTasks implements AutoCloseable {
 
     /** After which a task that could not begin is begun again. */
     private static final long AGAIN_NANOS = 500_000_000;
+
+    /** A task that reaches a damaged file repeats its whole scan, so its restarts back off to this delay. */
+    private static final long MAX_RESTART_DELAY_NANOS = 60_000_000_000L;
 
     /** Something that a leader does. */
     @FunctionalInterface
@@ -168,6 +172,7 @@ public final class LeaderTasks implements AutoCloseable {
     /** Creates a task that is restarted after an exception, until it returns or the member steps down. */
     public Task supervised(String name, Consumer<Leadership> work) {
         return thread(name, leadership -> {
+            long delay = AGAIN_NANOS;
             while (!leadership.isOver()) {
                 try {
                     work.accept(leadership);
@@ -176,7 +181,10 @@ public final class LeaderTasks implements AutoCloseable {
                     if (!leadership.isOver()) {
                         LogEvent.log(
                                 LOG.atWarn(), 20_000_006, "Background task {name} failed and will restart", name, e);
-                        clock.pause(AGAIN_NANOS);
+                        delay = e instanceof StorageFailure
+                                ? Math.min(2 * delay, MAX_RESTART_DELAY_NANOS)
+                                : AGAIN_NANOS;
+                        pause(leadership, delay);
                     }
                 } catch (Error e) {
                     failure = e;
@@ -184,6 +192,12 @@ public final class LeaderTasks implements AutoCloseable {
                 }
             }
         });
+    }
+
+    private void pause(Leadership leadership, long nanos) {
+        for (long left = nanos; left > 0 && !leadership.isOver(); left -= AGAIN_NANOS) {
+            clock.pause(AGAIN_NANOS);
+        }
     }
 
     /** Runs something for as long as a leadership lasts, on a thread of its own. */
