@@ -27,6 +27,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,7 @@ public final class Engine implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean shuttingDown;
     private volatile StorageFailure failure;
+    private volatile StorageFailure damage;
 
     private Engine(Path folder, StorageResources resources, StoreHandles opened) {
         this.folder = folder;
@@ -116,6 +118,7 @@ public final class Engine implements AutoCloseable {
             FolderCopy.replace(folder, checkpoint);
             opened = StoreHandles.open(folder, resources);
             closed = false;
+            damage = null;
             FolderCopy.commit(folder);
         } catch (RocksDBException | IOException | StorageFailure e) {
             throw fail("Cannot install checkpoint " + checkpoint, e);
@@ -387,6 +390,19 @@ public final class Engine implements AutoCloseable {
     /** Returns the error after which this store accepts no more writes. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    /** Returns the error of the last read that reached a damaged file. Other reads and writes continue. */
+    public Optional<StorageFailure> damage() {
+        return Optional.ofNullable(damage);
+    }
+
+    StorageFailure readFailed(String operation, RocksDBException cause) {
+        StorageFailure error = new StorageFailure(operation, cause);
+        if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+            damage = error;
+        }
+        return error;
     }
 
     public StorageFailure fail(String operation, Exception cause) {

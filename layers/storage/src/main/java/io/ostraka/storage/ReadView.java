@@ -137,6 +137,10 @@ public final class ReadView implements AutoCloseable {
         return values().read(buffer -> base.read(family, key, buffer));
     }
 
+    StorageFailure scanFailed(RocksDBException cause) {
+        return engine.readFailed("A storage scan failed", cause);
+    }
+
     ValueReader values() {
         return engine.values();
     }
@@ -146,7 +150,7 @@ public final class ReadView implements AutoCloseable {
         try {
             return database.get(engine.handle(family), options, key, buffer);
         } catch (RocksDBException e) {
-            throw new StorageFailure("A storage read failed", e);
+            throw engine.readFailed("A storage read failed", e);
         }
     }
 

@@ -197,7 +197,7 @@ final class SnapshotRows implements Rows {
             try {
                 iterator.status();
             } catch (RocksDBException e) {
-                throw new StorageFailure("A storage scan failed", e);
+                throw view.scanFailed(e);
             }
         }
         return on;

@@ -13,6 +13,7 @@ import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
 import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.sharding.shard.DdlFence;
+import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,7 +140,14 @@ final class ClusterRole {
                     member.settings().clock(),
                     member.during(leadership));
             store.prepare();
-            ConfigServer leading = ConfigServer.start(parts.apply(store));
+            ConfigServer leading;
+            try {
+                leading = ConfigServer.start(parts.apply(store));
+            } catch (StorageFailure e) {
+                configCommands.failDuring(
+                        leadership, "The config server primary cannot read its metadata: " + e.getMessage());
+                throw e;
+            }
             config.set(Optional.of(leading));
             configCommands.set(leading.commands());
             return () -> {

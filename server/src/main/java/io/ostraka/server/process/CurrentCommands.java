@@ -1,15 +1,18 @@
 package io.ostraka.server.process;
 
+import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.Leadership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The commands of something that is made anew with each leadership, for a table that is made once. Where there is none at
@@ -17,12 +20,22 @@ import java.util.Optional;
  */
 final class CurrentCommands {
     private volatile Map<String, Command<?>> now = Map.of();
+    private volatile Supplier<RuntimeException> unavailable = CurrentCommands::notPrimary;
 
     /** From now on these run. */
     void set(List<Command<?>> commands) {
         Map<String, Command<?>> next = new HashMap<>();
         commands.forEach(command -> next.put(command.name(), command));
         now = Map.copyOf(next);
+    }
+
+    /** Reports why a primary cannot start its commands. Callers would keep retrying NotWritablePrimary. */
+    void failDuring(Leadership leadership, String reason) {
+        unavailable = () -> leadership.isOver() ? notPrimary() : INTERNAL_ERROR.because("%s", reason);
+    }
+
+    private static RuntimeException notPrimary() {
+        return NOT_WRITABLE_PRIMARY.because("not primary");
     }
 
     /** From now on none run. */
@@ -45,8 +58,7 @@ final class CurrentCommands {
         @Override
         @SuppressWarnings("unchecked") // of the same name, so of the same class as the prototype
         public RawDocument run(R request, Operation operation) {
-            Command<R> command =
-                    (Command<R>) commands.find(name()).orElseThrow(() -> NOT_WRITABLE_PRIMARY.because("not primary"));
+            Command<R> command = (Command<R>) commands.find(name()).orElseThrow(commands.unavailable);
             return command.run(request, operation);
         }
     }

@@ -37,7 +37,7 @@ public final class HandOver {
     }
 
     /**
-     * Hands over to a member that has caught up, preferring disk space and then priority.
+     * Hands over to a member that has caught up, preferring healthy storage and then priority.
      *
      * @param catchUpMillis how long to wait for one that has everything
      * @param awayMillis how long this member does not ask for votes afterwards

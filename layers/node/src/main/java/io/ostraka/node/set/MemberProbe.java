@@ -31,6 +31,7 @@ record MemberProbe(String host, BsonDocument status) {
     static final String MEMBERS = "members";
 
     private static final String INTERIM_LEADER = "interimLeader";
+    private static final String DAMAGED = "damaged";
     private static final String CHANGING_MEMBERS = "changingMembers";
 
     /** Returns empty unless a process with this replica set's name replies. */
@@ -96,6 +97,7 @@ record MemberProbe(String host, BsonDocument status) {
                         MemberDisks.HEADROOM_FIELD,
                         new BsonInt64(parts.engine().files().replicationHeadroom()))
                 .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
+                .append(DAMAGED, BsonBoolean.valueOf(parts.engine().damage().isPresent()))
                 .append("locked", BsonBoolean.valueOf(parts.engine().files().isFrozen()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
                 .append(SupersededGroups.FIELD, set.superseded().all())
@@ -150,9 +152,15 @@ record MemberProbe(String host, BsonDocument status) {
         return status.getBoolean("frozen").getValue();
     }
 
-    /** Whether the member is above its disk reserve, so that it would accept writes as primary. */
-    boolean hasDiskSpace() {
-        return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD));
+    /** Whether the member is above its disk reserve and has read no damaged file. */
+    boolean hasHealthyStorage() {
+        return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD))
+                && !BsonBoolean.TRUE.equals(status.get(DAMAGED));
+    }
+
+    /** False for an earlier release, which would hand back to a damaged member that has a higher priority. */
+    boolean canReplaceDamagedPrimary() {
+        return hasHealthyStorage() && status.containsKey(DAMAGED);
     }
 
     /** Whether the member leads a majority without being primary, and so runs {@link InterimResync}. */

@@ -5,8 +5,10 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
+import io.ostraka.storage.StorageFailure;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -14,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands over to a member with a higher priority. Ratis does that only while there are no writes. Not thread-safe. */
+/**
+ * Hands over to a member with a higher priority, which Ratis does only while there are no writes. Any healthy member
+ * outranks a primary that has read a damaged file, because its background tasks may never succeed. Not thread-safe.
+ */
 @NullMarked
 public final class PriorityTakeover {
     private static final Logger LOG = LoggerFactory.getLogger(PriorityTakeover.class);
@@ -44,9 +49,17 @@ public final class PriorityTakeover {
             return;
         }
         try {
-            new SuccessorSearch(set)
+            Optional<StorageFailure> damage = set.parts().engine().damage();
+            new SuccessorSearch(set, probe -> damage.isEmpty() || probe.canReplaceDamagedPrimary())
                     .find(preferred::contains, MAX_LAG_MILLIS, operation)
-                    .ifPresent(successor -> set.handOver().to(successor, operation));
+                    .ifPresent(successor -> {
+                        damage.ifPresent(error -> LogEvent.log(
+                                LOG.atError(),
+                                20_001_381,
+                                "Stepping down because a file is damaged. Resync this member: {reason}",
+                                error.getMessage()));
+                        set.handOver().to(successor, operation);
+                    });
         } catch (CommandException e) {
             remainingPolls = RETRY_DELAY_POLLS;
             if (set.group().leadership().isPresent()) {
@@ -55,7 +68,7 @@ public final class PriorityTakeover {
         }
     }
 
-    /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen and full members. */
+    /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen, full and damaged members. */
     private Set<UUID> preferredMembers(RaftGroup raft) {
         List<RaftMember> members = raft.members();
         Map<UUID, Long> silence = raft.control().silence();
@@ -64,8 +77,9 @@ public final class PriorityTakeover {
                 .mapToInt(RaftMember::priority)
                 .findFirst()
                 .orElse(Integer.MAX_VALUE);
+        boolean damaged = set.parts().engine().damage().isPresent();
         return members.stream()
-                .filter(member -> member.priority() > own)
+                .filter(member -> member.priority() > (damaged ? 0 : own))
                 .map(RaftMember::id)
                 .filter(id -> silence.getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS)
                 .collect(Collectors.toSet());

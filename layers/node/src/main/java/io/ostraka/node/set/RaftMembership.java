@@ -292,7 +292,7 @@ final class RaftMembership {
                 && known.config().member(member.address()).isPresent();
     }
 
-    /** Caps the priority of a member that could not win an election or accept writes. Ratis would keep handing over to it. */
+    /** Caps the priority of a member that could not win an election, or is full or damaged. Ratis would keep handing over to it. */
     private RaftMember wanted(RaftGroup raft, KnownSet known, UUID id, SetConfig.Member found, Operation operation) {
         RaftMember member = raftMember(id, found);
         int own = known.member(set.parts().self())
@@ -304,7 +304,7 @@ final class RaftMembership {
         }
         boolean ready = answers
                 && set.probe(found, operation)
-                        .filter(probe -> !probe.isFrozen() && probe.hasDiskSpace())
+                        .filter(probe -> !probe.isFrozen() && probe.hasHealthyStorage())
                         .isPresent();
         return ready ? member : member.withPriority(own);
     }

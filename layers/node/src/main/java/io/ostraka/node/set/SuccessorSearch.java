@@ -22,11 +22,17 @@ final class SuccessorSearch {
     /** How long a round waits for all replies before it chooses among those that have arrived. */
     private static final Duration ROUND = Duration.ofMillis(250);
 
-    private record Candidate(SetConfig.Member member, long time, boolean hasDiskSpace) {}
+    private record Candidate(SetConfig.Member member, long time, boolean hasHealthyStorage) {}
 
     private final ReplicaSet set;
+    private final Predicate<MemberProbe> suitable;
 
     SuccessorSearch(ReplicaSet set) {
+        this(set, _ -> true);
+    }
+
+    SuccessorSearch(ReplicaSet set, Predicate<MemberProbe> suitable) {
+        this.suitable = suitable;
         this.set = set;
     }
 
@@ -62,7 +68,7 @@ final class SuccessorSearch {
             }
             Optional<Candidate> best = candidates.stream()
                     .filter(candidate -> Long.compareUnsigned(candidate.time(), wanted) >= 0)
-                    .max(Comparator.comparing(Candidate::hasDiskSpace)
+                    .max(Comparator.comparing(Candidate::hasHealthyStorage)
                             .thenComparingDouble(candidate -> candidate.member().priority())
                             .thenComparing(Candidate::time, Long::compareUnsigned));
             if (best.isPresent() || (deadline.hasPassed() && unprobed.isEmpty())) {
@@ -82,7 +88,8 @@ final class SuccessorSearch {
                 "replSetStepDown", "admin", Deadline.never(set.parts().clock()));
         return set.probe(member, operation)
                 .filter(found -> found.status().getBoolean("settled").getValue() && !found.isFrozen())
+                .filter(suitable)
                 .map(found ->
-                        new Candidate(member, found.status().getTimestamp("ts").getValue(), found.hasDiskSpace()));
+                        new Candidate(member, found.status().getTimestamp("ts").getValue(), found.hasHealthyStorage()));
     }
 }

@@ -18,6 +18,7 @@ import io.ostraka.sharding.catalog.Changelog;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
+import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -210,8 +211,10 @@ public final class ConfigServer implements AutoCloseable {
     public static ConfigServer start(Parts parts) {
         ConfigServer server = new ConfigServer(parts);
         server.clusterId = clusterId(parts);
+        // A failed start is retried, so it must not leave threads behind: all reads come before the first one starts.
+        List<MovePlan> migrations = server.services.plans().all();
         server.services.driver().resume();
-        server.services.moves().resume();
+        server.services.moves().resume(migrations);
         server.balancer.start();
         server.merger.start();
         server.splitSettings.start();

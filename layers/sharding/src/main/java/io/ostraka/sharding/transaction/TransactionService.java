@@ -10,6 +10,7 @@ import io.ostraka.command.transaction.CommitRequests.OutcomeRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -21,6 +22,7 @@ import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.shard.ConfigLink;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.client.ClusterClient;
 import java.time.Duration;
 import java.util.HashSet;
@@ -68,7 +70,12 @@ public final class TransactionService implements AutoCloseable {
     }
 
     public void start() {
-        coordinator.resume();
+        try {
+            coordinator.resume();
+        } catch (StorageFailure e) {
+            // The shard must still start. Prepared participants request their decisions themselves.
+            LogEvent.log(LOG.atError(), 20_001_382, "Cannot resume two-phase commits: {reason}", e.getMessage());
+        }
         loop.start("transaction-recovery", INTERVAL, this::recover);
     }
 

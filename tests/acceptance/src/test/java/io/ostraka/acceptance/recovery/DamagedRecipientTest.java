@@ -55,7 +55,7 @@ class DamagedRecipientTest {
         }
     }
 
-    private static void damage(Node node, byte[] value) throws IOException {
+    static void damage(Node node, byte[] value) throws IOException {
         String part = new String(value, 100, 16, ISO_8859_1);
         for (Path table : Directories.list(node.directory().resolve("db"), ".*sst")) {
             String damaged = Files.readString(table, ISO_8859_1).replace(part, "x".repeat(part.length()));

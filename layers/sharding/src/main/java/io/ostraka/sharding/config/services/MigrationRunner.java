@@ -16,6 +16,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.Interruptions;
 import io.ostraka.sharding.remote.ShardCaller;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -85,8 +86,8 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     /** Goes on with the plans another leader left. */
-    public void resume() {
-        for (MovePlan plan : plans.all()) {
+    public void resume(List<MovePlan> unfinished) {
+        for (MovePlan plan : unfinished) {
             LogEvent.log(
                     LOG.atInfo(),
                     20_000_047,

@@ -1,0 +1,113 @@
+package io.ostraka.acceptance.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.replication.raft.RaftMember;
+import io.ostraka.server.process.MemberProcess.Kind;
+import io.ostraka.server.process.RouterProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+@Tag("long")
+class DamagedPrimaryTest {
+    private static final List<Document> DOCUMENTS = LocalMembers.documents(0, 1, 40_000);
+
+    @Test
+    void aDamagedPrimaryHandsOverDespiteItsPriority(@TempDir Path root) throws IOException {
+        try (LocalMembers members = new LocalMembers()) {
+            List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+            Node damaged = nodes.getFirst();
+            Node healthy = nodes.getLast();
+            Document config =
+                    ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
+            config.getList("members", Document.class).getLast().put("priority", 0.5);
+            damaged.admin().run(new Document("replSetReconfig", config));
+            ReplicaSets.data(damaged.client()).insertMany(DOCUMENTS);
+            damage(damaged);
+
+            assertThatThrownBy(() -> damaged.client()
+                            .getDatabase("local")
+                            .getCollection("oplog.rs")
+                            .find()
+                            .into(new ArrayList<>()))
+                    .hasMessageContaining(".sst");
+
+            ReplicaSets.awaitPrimary(healthy.client());
+            assertThat(ReplicaSets.data(healthy.client()).find()).hasSize(1);
+            ReplicaSet set = healthy.process().member().set();
+            set.changes().followAgain(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
+            assertThat(set.raft().orElseThrow().members())
+                    .extracting(RaftMember::priority)
+                    .containsOnly(0, 500);
+        }
+    }
+
+    @Test
+    void aConfigServerThatCannotStartNamesTheFile(@TempDir Path root) throws IOException {
+        try (LocalMembers members = new LocalMembers()) {
+            Node node = members.replicaSet(Kind.CONFIG, root, 2).getFirst();
+            node.client().getDatabase("config").createCollection("movePlans"); // Its scan reaches the next collection.
+            node.client().getDatabase("config").getCollection("neighbor").insertMany(DOCUMENTS);
+            try (RouterProcess router =
+                            RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + node.address());
+                    MongoClient client = ClusterByHand.direct(router.address())) {
+                damage(node);
+
+                node.admin().run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
+                ReplicaSets.awaitPrimary(node.client());
+
+                assertThatThrownBy(() -> new Admin(client).run("{balancerStatus: 1, maxTimeMS: 20000}"))
+                        .hasMessageContainingAll("cannot read its metadata", ".sst");
+            }
+        }
+    }
+
+    @Test
+    void aResumedIndexBuildRollsBack(@TempDir Path root) throws IOException {
+        try (LocalMembers members = new LocalMembers()) {
+            List<Node> nodes = members.replicaSet(Kind.ALONE, root, 2);
+            List<Document> documents = LocalMembers.documents(1, 100, 5_000);
+            ReplicaSets.data(nodes.getFirst().client()).insertMany(documents);
+            nodes.getFirst().admin().run("{fsync: 1}");
+            Node primary = members.restart(nodes.getFirst()); // Empties the caches.
+            ReplicaSets.awaitPrimary(primary.client());
+            DamagedRecipientTest.damage(primary, documents.get(50).get("padding", byte[].class));
+
+            // The start of the build commits only in the next term.
+            nodes.getLast().close();
+            assertThatThrownBy(() -> ReplicaSets.data(primary.client()).createIndex(new Document("k", 1)));
+            Node secondary = members.restart(nodes.getLast());
+
+            ReplicaSets.awaitPrimary(primary.client());
+            Awaiting.await(() -> secondary.admin().run("{hello: 1}").getBoolean("secondary"));
+            var oplog = secondary.client().getDatabase("local").getCollection("oplog.rs");
+            Awaiting.await(() -> oplog.countDocuments(Document.parse("{'o.dropIndexes': {$exists: true}}")) == 1);
+        }
+    }
+
+    private static void damage(Node node) throws IOException {
+        node.admin().run("{fsync: 1, lock: true}");
+        DamagedRecipientTest.damage(node, DOCUMENTS.getFirst().get("padding", byte[].class));
+        node.admin().run("{fsyncUnlock: 1}");
+    }
+}
