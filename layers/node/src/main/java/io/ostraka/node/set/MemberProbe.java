@@ -152,10 +152,14 @@ record MemberProbe(String host, BsonDocument status) {
         return status.getBoolean("frozen").getValue();
     }
 
+    /** Whether the member is above its disk reserve, so that it would accept writes as primary. */
+    boolean hasDiskSpace() {
+        return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD));
+    }
+
     /** Whether the member is above its disk reserve and has read no damaged file. */
     boolean hasHealthyStorage() {
-        return !BsonBoolean.TRUE.equals(status.get(MemberDisks.FULL_FIELD))
-                && !BsonBoolean.TRUE.equals(status.get(DAMAGED));
+        return hasDiskSpace() && !BsonBoolean.TRUE.equals(status.get(DAMAGED));
     }
 
     /** False for an earlier release, which would hand back to a damaged member that has a higher priority. */
