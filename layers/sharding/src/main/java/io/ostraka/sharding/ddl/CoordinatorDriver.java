@@ -446,9 +446,22 @@ public final class CoordinatorDriver implements AutoCloseable {
                     "DDL operation {operation} stopped and will resume after a restart",
                     coordinator.id().toJson(),
                     e);
+            if (mayBeStored(coordinator)) {
+                // The next primary could not resume two stored operations that need the same lock.
+                locks.retain(coordinator.holds(), String.valueOf(e.getMessage()));
+                finish = () -> running.remove(coordinator.id(), mine);
+            }
             mine.result().completeExceptionally(e);
         } finally {
             finish.run();
+        }
+    }
+
+    private boolean mayBeStored(Coordinator coordinator) {
+        try {
+            return isUnfinished(coordinator.id());
+        } catch (RuntimeException unreadable) {
+            return true;
         }
     }
 

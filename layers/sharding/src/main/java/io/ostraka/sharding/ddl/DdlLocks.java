@@ -6,7 +6,9 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Bell;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * What running changes hold: collections by {@code db.coll}, databases as a whole by {@code db}. A database conflicts
@@ -16,8 +18,9 @@ import java.util.Set;
 final class DdlLocks {
     private final Bell released = new Bell();
     private final Set<String> held = new HashSet<>();
+    private final Map<String, String> stopReasons = new TreeMap<>();
 
-    /** @throws io.ostraka.core.error.CommandException 24 LockTimeout when the deadline passes first */
+    /** @throws io.ostraka.core.error.CommandException 24 LockTimeout when the deadline passes first, or the holder has stopped */
     void acquire(List<String> names, Deadline deadline) {
         try {
             if (!released.await(() -> take(names), deadline.clock(), deadline.nanosLeft())) {
@@ -31,12 +34,27 @@ final class DdlLocks {
     }
 
     private synchronized boolean take(List<String> names) {
+        stopReasons.forEach((stopped, reason) -> {
+            if (names.stream().anyMatch(name -> conflict(name, stopped))) {
+                throw LOCK_TIMEOUT.because(
+                        "Another DDL operation on '%s' has stopped. The next config server primary will resume it. Cause: %s",
+                        stopped, reason);
+            }
+        });
         return names.isEmpty() || (names.stream().noneMatch(this::isTaken) && held.addAll(names));
     }
 
     void release(List<String> names) {
         synchronized (this) {
             names.forEach(held::remove);
+        }
+        released.ring();
+    }
+
+    /** Keeps the locks of a stopped operation, and rejects requests for them without a wait. */
+    void retain(List<String> names, String reason) {
+        synchronized (this) {
+            names.forEach(name -> stopReasons.put(name, reason));
         }
         released.ring();
     }

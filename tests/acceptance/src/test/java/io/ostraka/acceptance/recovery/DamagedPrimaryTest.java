@@ -83,6 +83,48 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    void aStoppedDdlOperationKeepsItsLocks(@TempDir Path root) throws IOException {
+        try (LocalMembers members = new LocalMembers()) {
+            Node config =
+                    members.replicaSet(Kind.CONFIG, root.resolve("config"), 1).getFirst();
+            Node shard =
+                    members.replicaSet(Kind.SHARD, root.resolve("shard"), 1).getFirst();
+            try (RouterProcess router =
+                            RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + config.address());
+                    MongoClient client = ClusterByHand.direct(router.address())) {
+                Admin admin = new Admin(client);
+                admin.run("{balancerStop: 1}");
+                admin.run(new Document("addShard", "rs/" + shard.address()));
+                admin.run("{addShardToZone: 'rs', zone: 'z'}");
+                admin.run("{shardCollection: 'd.c', key: {_id: 1, padding: 1}}");
+                List<Document> bounds = LocalMembers.documents(0, 200, 300);
+                for (int i = 0; i < bounds.size(); i += 2) {
+                    admin.run(new Document("updateZoneKeyRange", "d.c")
+                            .append("min", bounds.get(i))
+                            .append("max", bounds.get(i + 1))
+                            .append("zone", "z"));
+                }
+                config.admin().run("{fsync: 1}");
+                Node primary = members.restart(config); // Empties the caches.
+                ReplicaSets.awaitPrimary(primary.client());
+                DamagedRecipientTest.damage(primary, bounds.get(101).get("padding", byte[].class));
+
+                assertThatThrownBy(() -> admin.run("{renameCollection: 'd.c', to: 'd.e'}"))
+                        .hasMessageContaining(".sst");
+                assertThatThrownBy(
+                                () -> client.getDatabase("d").getCollection("c").drop())
+                        .hasMessageContainingAll("has stopped", ".sst");
+
+                assertThat(primary.client()
+                                .getDatabase("config")
+                                .getCollection("coordinators")
+                                .find())
+                        .hasSize(1);
+            }
+        }
+    }
+
+    @Test
     void aResumedIndexBuildRollsBack(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             List<Node> nodes = members.replicaSet(Kind.ALONE, root, 2);
