@@ -162,9 +162,13 @@ record MemberProbe(String host, BsonDocument status) {
         return hasDiskSpace() && !BsonBoolean.TRUE.equals(status.get(DAMAGED));
     }
 
-    /** False for an earlier release, which would hand back to a damaged member that has a higher priority. */
+    /** True for an earlier release, which would hand back to a damaged member that has a higher priority. */
+    boolean ignoresDamage() {
+        return !status.containsKey(DAMAGED);
+    }
+
     boolean canReplaceDamagedPrimary() {
-        return hasHealthyStorage() && status.containsKey(DAMAGED);
+        return hasHealthyStorage() && !ignoresDamage();
     }
 
     /** Whether the member leads a majority without being primary, and so runs {@link InterimResync}. */

@@ -50,8 +50,9 @@ public final class PriorityTakeover {
         }
         try {
             Optional<StorageFailure> damage = set.parts().engine().damage();
+            Set<UUID> eligible = damage.isEmpty() ? preferred : stableSuccessors(preferred, operation);
             new SuccessorSearch(set, probe -> damage.isEmpty() || probe.canReplaceDamagedPrimary())
-                    .find(preferred::contains, MAX_LAG_MILLIS, operation)
+                    .find(eligible::contains, MAX_LAG_MILLIS, operation)
                     .ifPresent(successor -> {
                         damage.ifPresent(error -> LogEvent.log(
                                 LOG.atError(),
@@ -66,6 +67,24 @@ public final class PriorityTakeover {
                 LogEvent.log(LOG.atInfo(), 20_001_031, "Priority takeover failed: {reason}", e.getMessage());
             }
         }
+    }
+
+    /** Omits the members that would hand over to one of an earlier release, which would hand back to this one. */
+    private Set<UUID> stableSuccessors(Set<UUID> candidates, Operation operation) {
+        KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
+        double minPriority = candidates.stream()
+                .flatMap(id -> known.member(id).stream())
+                .filter(member -> set.probe(member, operation)
+                        .filter(MemberProbe::ignoresDamage)
+                        .isPresent())
+                .mapToDouble(SetConfig.Member::priority)
+                .max()
+                .orElse(0);
+        return candidates.stream()
+                .filter(id -> known.member(id)
+                        .filter(member -> member.priority() >= minPriority)
+                        .isPresent())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen, full and damaged members. */

@@ -7,16 +7,20 @@ import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.acceptance.upgrade.Release;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.PriorityTakeover;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,15 +46,7 @@ class DamagedPrimaryTest {
                     ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
             config.getList("members", Document.class).getLast().put("priority", 0.5);
             damaged.admin().run(new Document("replSetReconfig", config));
-            ReplicaSets.data(damaged.client()).insertMany(DOCUMENTS);
-            damage(damaged);
-
-            assertThatThrownBy(() -> damaged.client()
-                            .getDatabase("local")
-                            .getCollection("oplog.rs")
-                            .find()
-                            .into(new ArrayList<>()))
-                    .hasMessageContaining(".sst");
+            readDamage(damaged);
 
             ReplicaSets.awaitPrimary(healthy.client());
             assertThat(ReplicaSets.data(healthy.client()).find()).hasSize(1);
@@ -59,6 +55,56 @@ class DamagedPrimaryTest {
             assertThat(set.raft().orElseThrow().members())
                     .extracting(RaftMember::priority)
                     .containsOnly(0, 500);
+        }
+    }
+
+    @Test
+    void aDamagedPrimaryStaysIfAnEarlierReleaseWouldHandBack(@TempDir Path root) throws Exception {
+        String release = Release.compile("d319adfd", root.resolve("release"));
+        int port = ChildProcess.freePorts(3);
+        List<ChildProcess> earlier = new ArrayList<>();
+        try (LocalMembers members = new LocalMembers()) {
+            for (int i = 0; i < 2; i++) {
+                String directory =
+                        Files.createDirectory(root.resolve("member" + i)).toString();
+                earlier.add(ChildProcess.startCommand(
+                        ChildProcess.command(
+                                release,
+                                "io.ostraka.server.cli.Main",
+                                "mongod",
+                                "--replSet",
+                                "rs",
+                                "--port",
+                                "" + (port + i),
+                                "--dbpath",
+                                directory),
+                        line -> line.contains("\"id\": 23016")));
+            }
+            Node healthy = members.start(Kind.ALONE, root.resolve("member2"), port + 2);
+            Document config = ReplicaSets.config(1, "127.0.0.1:" + port, "127.0.0.1:" + (port + 1), healthy.address());
+            for (Document member : config.getList("members", Document.class)) {
+                member.put("priority", 3 - member.getInteger("_id"));
+            }
+            try (MongoClient client = ClusterByHand.direct("127.0.0.1:" + port)) {
+                new Admin(client).run(new Document("replSetInitiate", config));
+            }
+            Awaiting.await(() -> healthy.admin().run("{hello: 1}").getBoolean("secondary"));
+            assertThat(earlier.getFirst().stop()).isZero();
+            Node damaged = members.start(Kind.ALONE, root.resolve("member0"), port);
+            ReplicaSets.awaitPrimary(damaged.client());
+            readDamage(damaged);
+
+            PriorityTakeover takeover =
+                    new PriorityTakeover(damaged.process().member().set());
+            for (int poll = 0; poll < 5; poll++) {
+                takeover.poll(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
+            }
+            assertThat(damaged.admin().run("{hello: 1}")).containsEntry("isWritablePrimary", true);
+
+            earlier.getLast().close();
+            ReplicaSets.awaitPrimary(healthy.client());
+        } finally {
+            earlier.forEach(ChildProcess::close);
         }
     }
 
@@ -145,6 +191,18 @@ class DamagedPrimaryTest {
             var oplog = secondary.client().getDatabase("local").getCollection("oplog.rs");
             Awaiting.await(() -> oplog.countDocuments(Document.parse("{'o.dropIndexes': {$exists: true}}")) == 1);
         }
+    }
+
+    private static void readDamage(Node damaged) throws IOException {
+        ReplicaSets.data(damaged.client()).insertMany(DOCUMENTS);
+        damage(damaged);
+
+        assertThatThrownBy(() -> damaged.client()
+                        .getDatabase("local")
+                        .getCollection("oplog.rs")
+                        .find()
+                        .into(new ArrayList<>()))
+                .hasMessageContaining(".sst");
     }
 
     private static void damage(Node node) throws IOException {

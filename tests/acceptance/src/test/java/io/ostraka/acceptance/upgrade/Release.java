@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compiles the server of an earlier commit against the current libraries, which takes a fraction of its own build. */
-final class Release {
+public final class Release {
     private Release() {}
 
     /** Returns the class path. Skips the test in a checkout without that commit. */
-    static String compile(String commit, Path directory) throws Exception {
+    public static String compile(String commit, Path directory) throws Exception {
         assumeTrue(new ProcessBuilder("git", "cat-file", "-e", commit).start().waitFor() == 0, "needs the git history");
         String libraries = Stream.of(ChildProcess.classPath().split(":", -1))
                 .filter(entry -> entry.endsWith(".jar")
