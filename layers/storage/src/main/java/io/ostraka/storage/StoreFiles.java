@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -39,6 +40,7 @@ public final class StoreFiles {
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
+    private final AtomicInteger runningCheckpoints = new AtomicInteger();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final Object recording = new Object();
@@ -270,12 +272,27 @@ public final class StoreFiles {
 
     /** Throws OutOfDiskSpace unless a checkpoint fits in a directory. On another volume, it copies the tables instead of linking them. */
     public void checkRoomForCheckpoint(Path target) {
-        long needed = engine.property("live-sst-files-size") + flushBytes() + MIN_HEADROOM_BYTES;
+        checkRoomForCheckpoint(target, 0);
+    }
+
+    /** Throws OutOfDiskSpace unless a checkpoint fits beside the running ones, once the caller has deleted {@code freedBytes}. */
+    public void checkRoomForCheckpoint(Path target, long freedBytes) {
+        long copyBytes = engine.property("live-sst-files-size") + flushBytes();
+        long needed = copyBytes * (1 + runningCheckpoints.get()) + MIN_HEADROOM_BYTES - freedBytes;
         if (target.toFile().getUsableSpace() < needed && isOnAnotherVolume(target)) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "A checkpoint needs %d free bytes in %s, because db/ is on another volume. Keep the data directory on one volume, or enlarge that one.",
                     needed, target);
         }
+    }
+
+    void beginCheckpoint() {
+        checkNotFrozen("create a checkpoint");
+        runningCheckpoints.incrementAndGet();
+    }
+
+    void endCheckpoint() {
+        runningCheckpoints.decrementAndGet();
     }
 
     private boolean isOnAnotherVolume(Path target) {

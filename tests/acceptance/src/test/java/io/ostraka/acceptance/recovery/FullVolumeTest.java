@@ -13,6 +13,7 @@ import com.mongodb.client.result.DeleteResult;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -20,7 +21,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.bson.BsonBinary;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +45,12 @@ class FullVolumeTest {
     private static final int KEY_BYTES = 100_000;
     private static final int SMALL_MEGABYTES = 900;
     private static final long LEFT_BYTES = 60 << 20;
+
+    private enum OnVolume {
+        EVERYTHING,
+        RAFT,
+        ALL_BUT_DB_AND_RAFT
+    }
 
     @TempDir
     Path root;
@@ -147,7 +157,7 @@ class FullVolumeTest {
     void aCheckpointDoesNotFillASeparateRaftVolume() throws IOException {
         String primary = start(3000);
         try (MongoClient client = connect(primary)) {
-            initiate(client, List.of(member(0, primary, 1), member(1, start(620, true), 0)));
+            initiate(client, List.of(member(0, primary, 1), member(1, start(620, OnVolume.RAFT), 0)));
             MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
             assertThatThrownBy(() -> insert(data, Integer.MAX_VALUE)).hasMessageContaining("disk");
             Awaiting.await(() -> processes.getLast().output().contains("Cannot truncate the Raft log"));
@@ -157,7 +167,7 @@ class FullVolumeTest {
 
     @Test
     void aSecondMemberIsRejectedIfTheFirstCheckpointDoesNotFit() throws IOException {
-        String primary = start(400, true);
+        String primary = start(400, OnVolume.RAFT);
         try (MongoClient client = connect(primary)) {
             initiate(client, List.of(member(0, primary, 1)));
             MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
@@ -169,6 +179,67 @@ class FullVolumeTest {
             assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
                     .hasMessageContaining("A checkpoint needs");
             assertThat(acceptsInserts(data)).isTrue();
+        }
+    }
+
+    @Test
+    void aForcedRecoveryIsRejectedIfItsCheckpointDoesNotFit() throws IOException {
+        String survivor = start(400, OnVolume.ALL_BUT_DB_AND_RAFT);
+        try (MongoClient client = connect(survivor)) {
+            initiate(client, List.of(member(0, survivor, 1), member(1, start(3000), 0)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data, 300);
+            processes.getLast().kill();
+            Path filler = takeSpace(volumes.getFirst());
+            Document force = new Document(
+                            "replSetReconfig",
+                            new Document("_id", "r")
+                                    .append("version", 2)
+                                    .append("members", List.of(member(0, survivor, 1))))
+                    .append("force", true);
+
+            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(force))
+                    .hasMessageContaining("A checkpoint needs");
+
+            Files.delete(filler);
+            client.getDatabase("admin").runCommand(force);
+            assertThat(data.countDocuments()).isEqualTo(300);
+        }
+    }
+
+    @Test
+    void aBackupLeavesRoomForARunningRaftCheckpoint() throws IOException {
+        String primary = start(1700, OnVolume.RAFT);
+        Path volume = volumes.getFirst();
+        Path directory = root.resolve(primary.substring(primary.indexOf(':') + 1));
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1), member(1, start(3000), 0)));
+            Path checkpoints = Directories.list(volume, ".{36}").getFirst().resolve("sm");
+            Files.createDirectory(volume.resolve("backups"));
+            Files.createSymbolicLink(directory.resolve("ostraka.checkpoints"), directory.resolve("raft/backups"));
+            BsonBinary lease = new BsonBinary(new UUID(1, 1));
+            client.getDatabase("admin")
+                    .runCommand(new Document("backupLease", lease)
+                            .append("seconds", 300)
+                            .append("maxBytes", 1L << 32));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+
+            CompletableFuture<Document> backup = CompletableFuture.supplyAsync(() -> {
+                Awaiting.await(() -> Files.exists(checkpoints.resolve("unfinished.tmp")));
+                return client.getDatabase("admin").runCommand(new Document("backupCheckpoint", lease));
+            });
+            byte[] payload = new byte[1 << 20];
+            try {
+                while (!backup.isDone()) {
+                    random.nextBytes(payload);
+                    data.insertOne(new Document("p", payload));
+                }
+            } catch (MongoServerException e) {
+                assertThat(e).hasMessageContaining("disk space");
+            }
+
+            assertThatThrownBy(backup::join).hasMessageContaining("A checkpoint needs");
+            data.drop();
         }
     }
 
@@ -231,10 +302,11 @@ class FullVolumeTest {
     }
 
     private String start(int megabytes) throws IOException {
-        return start(megabytes, false);
+        return start(megabytes, OnVolume.EVERYTHING);
     }
 
-    private String start(int megabytes, boolean onlyRaft) throws IOException {
+    private String start(int megabytes, OnVolume layout) throws IOException {
+        boolean onlyRaft = layout == OnVolume.RAFT;
         String port = Integer.toString(ChildProcess.freePorts(1));
         Path directory = Files.createDirectory(root.resolve(port));
         Path volume = onlyRaft ? Files.createDirectory(root.resolve(port + "-raft")) : directory;
@@ -248,13 +320,30 @@ class FullVolumeTest {
                 directory.toString(),
                 "--port",
                 port);
-        processes.add(
-                ChildProcess.startCommand(onVolume(volume, megabytes, server), line -> line.contains("\"id\": 23016")));
+        if (layout == OnVolume.ALL_BUT_DB_AND_RAFT) {
+            ChildProcess.startCommand(server, FullVolumeTest::isReady).close();
+            Path files = Files.move(directory, root.resolve(port + "-files"));
+            Files.createDirectories(files.resolve("raft"));
+            Files.createDirectory(directory);
+            server = new ArrayList<>(server);
+            server.addAll(
+                    0,
+                    List.of(
+                            "sh",
+                            "-c",
+                            "cp -r \"$0-files\"/ostraka.* \"$0\" && ln -s \"$0-files/db\" \"$0-files/raft\" \"$0\" && exec \"$@\"",
+                            directory.toString()));
+        }
+        processes.add(ChildProcess.startCommand(onVolume(volume, megabytes, server), FullVolumeTest::isReady));
         if (onlyRaft) {
             Files.createSymbolicLink(directory.resolve("raft"), volume);
         }
         volumes.add(Path.of("/proc/" + processes.getLast().pid() + "/root" + volume));
         return "127.0.0.1:" + port;
+    }
+
+    private static boolean isReady(String line) {
+        return line.contains("\"id\": 23016");
     }
 
     private static List<String> onVolume(Path directory, int megabytes, List<String> program) {
