@@ -24,7 +24,6 @@ import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.sharding.stats.CopyCounters;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -302,7 +301,7 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     /** Goes on with the changes another leader left. Called once, before anything else may run. */
     public void resume() {
-        Map<Coordinator, Running> left = new LinkedHashMap<>();
+        List<Runnable> starts = new ArrayList<>();
         for (BsonDocument stored : store.find(COORDINATORS, new BsonDocument())) {
             Coordinator coordinator = read(stored);
             LogEvent.log(
@@ -311,14 +310,29 @@ public final class CoordinatorDriver implements AutoCloseable {
                     "Resuming DDL operation {operation} from state {state}",
                     coordinator.id().toJson(),
                     stored.get("state"));
-            locks.acquire(coordinator.holds(), Deadline.in(clock, limits.lockMillis));
+
             Running mine = begun(coordinator);
             running.put(coordinator.id(), mine);
-            left.put(coordinator, mine);
+            starts.add(
+                    locks.tryAcquire(coordinator.holds())
+                            ? () -> begin(coordinator, new Event.Resumed(), mine)
+                            : () -> threads.execute(() -> resumeAfterConflict(coordinator, mine)));
         }
         // Only when each has its names: one that makes changes of its own, as movePrimary does, must not come before
         // another in them.
-        left.forEach((coordinator, mine) -> begin(coordinator, new Event.Resumed(), mine));
+        starts.forEach(Runnable::run);
+    }
+
+    /** An operation that could not store its progress may have been followed by one that needs the same lock. */
+    private void resumeAfterConflict(Coordinator coordinator, Running mine) {
+        try {
+            locks.acquire(coordinator.holds(), Deadline.never(clock));
+        } catch (CommandException stopped) {
+            mine.result().completeExceptionally(stopped);
+            running.remove(coordinator.id(), mine);
+            return;
+        }
+        begin(coordinator, new Event.Resumed(), mine);
     }
 
     private static Coordinator read(BsonDocument stored) {

@@ -23,7 +23,7 @@ final class DdlLocks {
     /** @throws io.ostraka.core.error.CommandException 24 LockTimeout when the deadline passes first, or the holder has stopped */
     void acquire(List<String> names, Deadline deadline) {
         try {
-            if (!released.await(() -> take(names), deadline.clock(), deadline.nanosLeft())) {
+            if (!released.await(() -> tryAcquire(names), deadline.clock(), deadline.nanosLeft())) {
                 throw LOCK_TIMEOUT.because(
                         "Another DDL operation on '%s' is running. Retry when it finishes.", names.getFirst());
             }
@@ -33,7 +33,7 @@ final class DdlLocks {
         }
     }
 
-    private synchronized boolean take(List<String> names) {
+    synchronized boolean tryAcquire(List<String> names) {
         stopReasons.forEach((stopped, reason) -> {
             if (names.stream().anyMatch(name -> conflict(name, stopped))) {
                 throw LOCK_TIMEOUT.because(
