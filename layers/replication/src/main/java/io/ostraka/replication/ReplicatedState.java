@@ -36,13 +36,8 @@ public interface ReplicatedState {
      */
     default void prepareSave() {}
 
-    /** Writes all of it, with its position, to a folder that does not exist yet. */
+    /** Writes all of it, with its position, to a folder that does not exist yet. Throws OutOfDiskSpace if it does not fit. */
     void save(Path folder);
-
-    /** Whether the volume of an existing directory has room for what {@link #save} writes. */
-    default boolean hasRoomToSave(Path directory) {
-        return true;
-    }
 
     /** Whether the disk has room for an ordinary batch and {@code extraBytes}. Runs concurrently with the other methods, and does not block. */
     default boolean hasRoom(long extraBytes) {

@@ -215,7 +215,7 @@ public final class Engine implements AutoCloseable {
 
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
-        files.beginCheckpoint();
+        long reserved = files.beginCheckpoint(folder.resolveSibling("."));
         use.readLock().lock();
         try {
             check();
@@ -225,7 +225,7 @@ public final class Engine implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StorageFailure("Cannot create a checkpoint", e);
         } finally {
-            files.endCheckpoint();
+            files.endCheckpoint(reserved);
             use.readLock().unlock();
         }
     }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -40,7 +39,11 @@ public final class StoreFiles {
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
-    private final AtomicInteger runningCheckpoints = new AtomicInteger();
+
+    /** The size of the running checkpoints that copy the tables to another volume. */
+    private final AtomicLong copyingBytes = new AtomicLong();
+
+    private final ReentrantLock reservingCopy = new ReentrantLock();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final Object recording = new Object();
@@ -277,8 +280,7 @@ public final class StoreFiles {
 
     /** Throws OutOfDiskSpace unless a checkpoint fits beside the running ones, once the caller has deleted {@code freedBytes}. */
     public void checkRoomForCheckpoint(Path target, long freedBytes) {
-        long copyBytes = engine.property("live-sst-files-size") + flushBytes();
-        long needed = copyBytes * (1 + runningCheckpoints.get()) + MIN_HEADROOM_BYTES - freedBytes;
+        long needed = checkpointBytes() + copyingBytes.get() + MIN_HEADROOM_BYTES - freedBytes;
         if (target.toFile().getUsableSpace() < needed && isOnAnotherVolume(target)) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "A checkpoint needs %d free bytes in %s, because db/ is on another volume. Keep the data directory on one volume, or enlarge that one.",
@@ -286,13 +288,29 @@ public final class StoreFiles {
         }
     }
 
-    void beginCheckpoint() {
-        checkNotFrozen("create a checkpoint");
-        runningCheckpoints.incrementAndGet();
+    private long checkpointBytes() {
+        return engine.property("live-sst-files-size") + flushBytes();
     }
 
-    void endCheckpoint() {
-        runningCheckpoints.decrementAndGet();
+    /** Reserves space for a checkpoint in a directory, or throws OutOfDiskSpace. Pass the result to {@link #endCheckpoint}. */
+    long beginCheckpoint(Path target) {
+        checkNotFrozen("create a checkpoint");
+        if (!isOnAnotherVolume(target)) {
+            return 0;
+        }
+        reservingCopy.lock();
+        try {
+            checkRoomForCheckpoint(target);
+            long bytes = checkpointBytes();
+            copyingBytes.addAndGet(bytes);
+            return bytes;
+        } finally {
+            reservingCopy.unlock();
+        }
+    }
+
+    void endCheckpoint(long reservedBytes) {
+        copyingBytes.addAndGet(-reservedBytes);
     }
 
     private boolean isOnAnotherVolume(Path target) {
@@ -307,6 +325,7 @@ public final class StoreFiles {
     public long workingBytes() {
         // Each other store keeps writing until it next samples the free space.
         return processFlushBytes()
+                + copyingBytes.get()
                 + (stores.size() - 1) * MARGIN_BYTES
                 + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
     }

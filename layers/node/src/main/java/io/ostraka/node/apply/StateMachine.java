@@ -1,7 +1,6 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.check.Check;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.HybridClock;
@@ -282,17 +281,6 @@ public final class StateMachine implements ReplicatedState {
             MetaRows.putPosition(batch, next);
         });
         engine.flush();
-    }
-
-    @Override
-    public boolean hasRoomToSave(Path directory) {
-        try {
-            engine.files().checkRoomForCheckpoint(directory);
-            return true;
-        } catch (CommandException e) {
-            LogEvent.log(LOG.atWarn(), 20_000_919, "Cannot truncate the Raft log: {reason}", e.getMessage());
-            return false;
-        }
     }
 
     @Override

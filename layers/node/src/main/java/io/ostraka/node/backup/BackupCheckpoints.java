@@ -66,7 +66,7 @@ public final class BackupCheckpoints {
         Path directory = root.resolve(ids.uuid().toString());
         try {
             Files.createDirectories(root);
-            engine.files().checkRoomForCheckpoint(root);
+
             engine.checkpoint(directory);
             // Every restorable time is after this check. A migration that starts later clones all earlier writes.
             CheckpointTrimmer.trim(directory, needsOplog.getAsBoolean());
