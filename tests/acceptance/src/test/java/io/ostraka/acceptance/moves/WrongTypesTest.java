@@ -6,6 +6,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
@@ -67,6 +68,9 @@ class WrongTypesTest {
             Admin admin = new Admin(client);
             Document unused = admin.run("{balancerStop: 1}");
             unused = admin.run("{shardCollection: 'wrong.things', key: {k: 1}}");
+            assertThat(admin.refusal("{reshardCollection: 'wrong.things', key: {j: 1},"
+                            + " shardDistribution: [{shard: 'shard0', min: {j: 5}}]}"))
+                    .isEqualTo(ErrorCode.INVALID_OPTIONS.number());
             int sent = 0;
             for (String command : COMMANDS) {
                 for (BsonDocument changed : changed(BsonDocument.parse(command))) {

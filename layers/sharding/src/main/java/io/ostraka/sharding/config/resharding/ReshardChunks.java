@@ -68,7 +68,7 @@ public final class ReshardChunks {
             long ranged = shards.stream()
                     .filter(shard -> shard.containsKey("min") && shard.containsKey("max"))
                     .count();
-            if (ranged != 0 && ranged != shards.size()) {
+            if (shards.stream().anyMatch(shard -> shard.containsKey("min")) && ranged != shards.size()) {
                 throw INVALID_OPTIONS.because("Specify min and max for all entries of shardDistribution, or for none");
             }
             // Fewer chunks keep the default sample size, or their sizes would be very uneven.
