@@ -624,8 +624,7 @@ public final class CoordinatorDriver implements AutoCloseable {
                     commit(step, List.of(namespace), () -> changes.refine(namespace, uuid, key, generation));
                 case Effect.MovePrimary(var step, var database, var from, var to, var onlyFromThere) ->
                     runner.commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
-                case Effect.DropDatabase(var step, var database) ->
-                    runner.commit(step, () -> dropDatabase.accept(database));
+                case Effect.DropDatabase(var step, var database) -> runner.commit(step, () -> runDropSteps(database));
                 case Effect.ForgetDatabase(var step, var database) ->
                     runner.commit(step, () -> changes.dropDatabase(database));
             };
@@ -637,6 +636,21 @@ public final class CoordinatorDriver implements AutoCloseable {
                     LOG.atInfo(), 20_000_050, "DDL step {step} was rejected: {reason}", effect.step(), e.getMessage());
             return new Event.Refused(effect.step(), e);
         }
+    }
+
+    /** Throws LockTimeout if a stopped operation holds a lock that dropping the database needs. */
+    public void checkCanDrop(String database) {
+        locks.checkNotRetained(List.of(database, MovePrimary.lockName(database)));
+    }
+
+    private void runDropSteps(String database) {
+        try {
+            checkCanDrop(database);
+        } catch (CommandException retained) {
+            // Stops the sequence, which would otherwise retry a lock that this primary never releases.
+            throw new IllegalStateException(retained.getMessage(), retained);
+        }
+        dropDatabase.accept(database);
     }
 
     private Event commit(String step, List<Namespace> namespaces, Runnable write) {

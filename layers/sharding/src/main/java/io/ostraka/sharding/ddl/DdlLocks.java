@@ -34,6 +34,12 @@ final class DdlLocks {
     }
 
     synchronized boolean tryAcquire(List<String> names) {
+        checkNotRetained(names);
+        return names.isEmpty() || (names.stream().noneMatch(this::isTaken) && held.addAll(names));
+    }
+
+    /** Throws LockTimeout if a stopped operation holds a conflicting lock. */
+    synchronized void checkNotRetained(List<String> names) {
         stopReasons.forEach((stopped, reason) -> {
             if (names.stream().anyMatch(name -> conflict(name, stopped))) {
                 throw LOCK_TIMEOUT.because(
@@ -41,7 +47,6 @@ final class DdlLocks {
                         stopped, reason);
             }
         });
-        return names.isEmpty() || (names.stream().noneMatch(this::isTaken) && held.addAll(names));
     }
 
     void release(List<String> names) {

@@ -18,6 +18,7 @@ import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,27 @@ import org.junit.jupiter.api.io.TempDir;
 class InterruptedDropTest {
     private static final int MAX_TIME_MS_EXPIRED = 50;
     private static final String INSERT = "{insert: 'c', documents: [{}]}";
+
+    @Test
+    @Tag("long")
+    void dropDatabaseContinuesPastAConcurrentlyDroppedCollection() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            for (int round = 0; round < 100; round++) {
+                new Admin(client).run("{shardCollection: 'd.sharded', key: {_id: 1}}");
+                assertThat(code(client, "d", INSERT)).isZero();
+
+                var drop = CompletableFuture.supplyAsync(() -> code(client, "d", "{drop: 'sharded'}"));
+                for (int delay = 0; delay < round % 5; delay++) {
+                    assertThat(count(client, "d")).isOne();
+                }
+                assertThat(code(client, "d", "{dropDatabase: 1}")).isZero();
+
+                assertThat(drop.join()).isZero();
+                assertThat(count(client, "d")).isZero();
+            }
+        }
+    }
 
     @Test
     @Tag("long")

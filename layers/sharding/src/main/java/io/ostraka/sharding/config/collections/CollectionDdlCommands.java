@@ -108,12 +108,14 @@ public final class CollectionDdlCommands {
 
     /** A shard that owns some of a tracked collection, and so has it. */
     static ShardId owner(ConfigServices services, Namespace namespace) {
+        return findOwner(services, namespace)
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not sharded", namespace));
+    }
+
+    private static Optional<ShardId> findOwner(ConfigServices services, Namespace namespace) {
         return services.catalog()
                 .table(namespace)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not sharded", namespace))
-                .shards()
-                .iterator()
-                .next();
+                .map(table -> table.shards().iterator().next());
     }
 
     private BsonDocument newCommand() {
@@ -129,8 +131,9 @@ public final class CollectionDdlCommands {
         CollectionLookup.checkUuid(services, namespace, expected, operation);
         new ReshardingOperations(services).endBefore(namespace, operation);
         Optional<CollectionRow> row = services.catalog().collection(namespace);
-        if (row.isEmpty()) {
-            // An interrupted drop may have removed the catalog entry, but not yet the shards' data.
+        Optional<ShardId> owner = row.flatMap(_ -> findOwner(services, namespace));
+        if (owner.isEmpty()) {
+            // A concurrent or interrupted drop may have removed the catalog entry, but not yet the shards' data.
             services.driver()
                     .awaitFinished(Coordinator.id(DropCollection.TYPE, namespace.toString()), operation.deadline());
             return false;
@@ -139,7 +142,7 @@ public final class CollectionDdlCommands {
         services.log("dropCollection.start", namespace.toString(), command);
         services.driver()
                 .run(
-                        new DropCollection(namespace, row.get().uuid(), shards(services, owner(services, namespace))),
+                        new DropCollection(namespace, row.get().uuid(), shards(services, owner.get())),
                         operation.deadline());
         boolean wasCopied = services.catalog()
                 .collection(namespace)
@@ -153,6 +156,7 @@ public final class CollectionDdlCommands {
     }
 
     private BsonDocument dropDatabase(String database) {
+        services.driver().checkCanDrop(database);
         DropDatabaseSequence sequence = new DropDatabaseSequence(database);
         if (services.driver().isUnfinished(sequence.id())) {
             services.driver().awaitFinished(sequence.id(), background.deadline());
