@@ -27,7 +27,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -400,7 +399,7 @@ public final class Engine implements AutoCloseable {
 
     StorageFailure readFailed(String operation, RocksDBException cause) {
         StorageFailure error = new StorageFailure(operation, cause);
-        if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+        if (error.isCorruption()) {
             damage = error;
         }
         return error;

@@ -27,6 +27,7 @@ import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.wire.client.ClusterClient;
@@ -259,7 +260,13 @@ public final class ReplicaSet {
     }
 
     Optional<KnownSet> known() {
-        return known(parts.views());
+        try {
+            return known(parts.views());
+        } catch (StorageFailure e) {
+            // The member must stop: it could neither answer hello nor hand over, and its heartbeats prevent an
+            // election.
+            throw e.isCorruption() ? parts.engine().fail("Cannot read the replica set configuration", e) : e;
+        }
     }
 
     private static Optional<KnownSet> known(Views views) {

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
@@ -19,10 +20,13 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.storage.StorageLimits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.bson.Document;
@@ -109,6 +113,45 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    void aPrimaryThatCannotReadItsConfigurationStops(@TempDir Path root) throws IOException {
+        try (LocalMembers members =
+                new LocalMembers(new StorageLimits(72 << 20, 64 << 20, 32 << 20, 128 << 20, 1, 0))) {
+            List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+            Node damaged = nodes.getFirst();
+            ReplicaSets.data(damaged.client()).insertMany(LocalMembers.documents(0, 10_000, 2_000));
+            damaged.admin().run("{fsync: 1}");
+            String tag = Base64.getEncoder()
+                    .encodeToString(LocalMembers.documents(1, 2, 300).getFirst().get("padding", byte[].class));
+            Document config =
+                    ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
+            config.getList("members", Document.class)
+                    .getLast()
+                    .append("priority", 0.5)
+                    .append("tags", new Document("t", tag));
+            damaged.admin().run(new Document("replSetReconfig", config));
+            damaged.admin().run("{fsync: 1, lock: true}");
+            DamagedRecipientTest.damage(damaged, tag.getBytes(StandardCharsets.US_ASCII));
+            damaged.admin().run("{fsyncUnlock: 1}");
+
+            assertThatThrownBy(() -> {
+                        // The scans evict the configuration from the record cache.
+                        for (int scan = 0; scan < 10; scan++) {
+                            ReplicaSets.data(damaged.client())
+                                    .find(new Document("absent", 1))
+                                    .hintString("_id_")
+                                    .first();
+                            damaged.admin().run("{replSetGetConfig: 1}");
+                        }
+                    })
+                    .isInstanceOf(MongoException.class);
+
+            ReplicaSets.awaitPrimary(nodes.getLast().client());
+            assertThat(damaged.process().failure().orElseThrow())
+                    .hasMessageContainingAll("replica set configuration", ".sst");
+        }
+    }
+
+    @Test
     void aConfigServerThatCannotStartNamesTheFile(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node node = members.replicaSet(Kind.CONFIG, root, 2).getFirst();
@@ -159,6 +202,9 @@ class DamagedPrimaryTest {
                         .hasMessageContaining(".sst");
                 assertThatThrownBy(
                                 () -> client.getDatabase("d").getCollection("c").drop())
+                        .hasMessageContainingAll("has stopped", ".sst");
+                assertThatThrownBy(() -> client.getDatabase("d")
+                                .runCommand(Document.parse("{dropDatabase: 1, maxTimeMS: 5000}")))
                         .hasMessageContainingAll("has stopped", ".sst");
 
                 assertThat(primary.client()

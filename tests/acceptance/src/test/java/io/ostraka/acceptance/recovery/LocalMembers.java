@@ -26,8 +26,16 @@ import org.bson.Document;
 
 /** Members in this JVM whose directories a test copies and damages. */
 final class LocalMembers implements AutoCloseable {
-    private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+    private final StorageResources resources;
     private final List<Node> started = new ArrayList<>();
+
+    LocalMembers() {
+        this(StorageLimits.DEFAULT);
+    }
+
+    LocalMembers(StorageLimits limits) {
+        resources = StorageResources.open(limits);
+    }
 
     record Node(MemberProcess process, MongoClient client) implements AutoCloseable {
         Admin admin() {
