@@ -399,7 +399,7 @@ public final class Engine implements AutoCloseable {
 
     StorageFailure readFailed(String operation, RocksDBException cause) {
         StorageFailure error = new StorageFailure(operation, cause);
-        if (error.isCorruption()) {
+        if (error.isDamage()) {
             damage = error;
         }
         return error;

@@ -1,7 +1,6 @@
 package io.ostraka.storage;
 
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /**
  * The disk or the database failed. Not the user's mistake and not to be answered and forgotten: a member that cannot
@@ -14,10 +13,18 @@ public final class StorageFailure extends RuntimeException {
         super(what + ": " + cause.getMessage(), cause);
     }
 
-    /** Whether RocksDB found a damaged file, so that a retry cannot succeed. */
-    public boolean isCorruption() {
-        return getCause() instanceof RocksDBException cause
-                && cause.getStatus() != null
-                && cause.getStatus().getCode() == Status.Code.Corruption;
+    /** Whether RocksDB found a corrupt, unreadable or missing file. A lack of file descriptors or space is not damage. */
+    public boolean isDamage() {
+        if (!(getCause() instanceof RocksDBException cause) || cause.getStatus() == null) {
+            return false;
+        }
+        // Only the text distinguishes I/O errors.
+        String text = String.valueOf(cause.getStatus().getState());
+        return switch (cause.getStatus().getCode()) {
+            case Corruption -> true;
+            case IOError ->
+                text.contains("While pread") || text.contains("No such file") || text.contains("Input/output error");
+            default -> false;
+        };
     }
 }

@@ -58,6 +58,7 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.SpillFolder;
@@ -246,6 +247,15 @@ public final class Member implements AutoCloseable {
 
     /** Brings the group to its configuration, again and again: a change may have found a member that was away. */
     private void followConfig(Operation untilOver) {
+        try {
+            followConfigAndPriorities(untilOver);
+        } catch (StorageFailure e) {
+            // This task hands over from a damaged primary. If it cannot, only stopping allows an election.
+            throw e.isDamage() && !set.group().isAlone() ? engine.fail("Cannot read the replica set's state", e) : e;
+        }
+    }
+
+    private void followConfigAndPriorities(Operation untilOver) {
         PriorityTakeover takeover = new PriorityTakeover(set);
         while (true) {
             try {

@@ -265,7 +265,7 @@ public final class ReplicaSet {
         } catch (StorageFailure e) {
             // The member must stop: it could neither answer hello nor hand over, and its heartbeats prevent an
             // election.
-            throw e.isCorruption() ? parts.engine().fail("Cannot read the replica set configuration", e) : e;
+            throw e.isDamage() ? parts.engine().fail("Cannot read the replica set configuration", e) : e;
         }
     }
 
