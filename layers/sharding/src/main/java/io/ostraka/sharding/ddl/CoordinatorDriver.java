@@ -14,8 +14,6 @@ import io.ostraka.node.write.NewDocument;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
-import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShapeChanges;
@@ -71,10 +69,8 @@ public final class CoordinatorDriver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorDriver.class);
 
     private final CatalogStore store;
-    private final CollectionChanges changes;
-    private final ReshardingEffects reshardings;
+    private final EffectExecutor executor;
     private final StepRunner runner;
-    private final MovePlans plans;
     private final ShardCaller shards;
     private final Clock clock;
     private final Limits limits;
@@ -84,14 +80,6 @@ public final class CoordinatorDriver implements AutoCloseable {
     private final Map<BsonDocument, Running> running = new ConcurrentHashMap<>();
     private final Map<BsonDocument, CompletableFuture<BsonDocument>> sequences = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-
-    private volatile Jobs jobs = (_, _, _, _) -> {
-        throw new IllegalStateException("nobody carries out jobs");
-    };
-
-    private volatile Consumer<String> dropDatabase = _ -> {
-        throw new IllegalStateException("carryOutBy was not called");
-    };
 
     /** @param stopped whether somebody wants it to go back, if it can */
     private record Running(
@@ -112,10 +100,9 @@ public final class CoordinatorDriver implements AutoCloseable {
             Limits limits,
             Executor threads) {
         this.store = store;
-        this.changes = changes;
         runner = new StepRunner(shards, clock, limits, threads, closed);
-        this.reshardings = new ReshardingEffects(reshardings, runner);
-        this.plans = plans;
+        executor = new EffectExecutor(
+                store, changes, new ReshardingEffects(reshardings, runner), plans, runner, locks, closed);
         this.shards = shards;
         this.clock = clock;
         this.limits = limits;
@@ -224,8 +211,7 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     /** Who carries out procedures, from now on. */
     public void carryOutBy(Jobs procedures, Consumer<String> dropDatabase) {
-        this.dropDatabase = dropDatabase;
-        jobs = procedures;
+        executor.carryOutBy(procedures, dropDatabase);
     }
 
     /**
@@ -405,7 +391,9 @@ public final class CoordinatorDriver implements AutoCloseable {
                 // A step-down interrupts the thread of a sequence.
                 throw closed.isDone() && refused.code() == ErrorCode.INTERRUPTED ? StepRunner.steppedDown() : refused;
             }
-            throw new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof IllegalStateException stopped
+                    ? stopped
+                    : new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ErrorCode.INTERRUPTED.because(
@@ -464,8 +452,14 @@ public final class CoordinatorDriver implements AutoCloseable {
                 // The next primary could not resume two stored operations that need the same lock.
                 locks.retain(coordinator.holds(), String.valueOf(e.getMessage()));
                 finish = () -> running.remove(coordinator.id(), mine);
+                mine.result()
+                        .completeExceptionally(new IllegalStateException(
+                                "The DDL operation has stopped, but may still take effect under the next config server primary. Cause: "
+                                        + e.getMessage(),
+                                e));
+            } else {
+                mine.result().completeExceptionally(e);
             }
-            mine.result().completeExceptionally(e);
         } finally {
             finish.run();
         }
@@ -512,7 +506,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             }
             events.clear();
             for (Effect effect : effects) {
-                Event event = perform(effect);
+                Event event = executor.perform(effect);
                 events.add(event);
                 if (!(event instanceof Event.Refused)) {
                     mine.refusals().done(effect.step());
@@ -592,74 +586,9 @@ public final class CoordinatorDriver implements AutoCloseable {
         runner.persist(() -> store.commit(rows));
     }
 
-    private Event perform(Effect effect) {
-        try {
-            return switch (effect) {
-                case Effect.Call(var step, var commands) -> new Event.Replied(step, runner.call(commands));
-                case Effect.CallOwners(var step, var namespace, var generation, var command) -> {
-                    refuseWhileCopied(namespace);
-                    Effect.Call toAll = Effect.Call.toAll(step, changes.owners(namespace, generation), command);
-                    yield new Event.Replied(step, runner.call(toAll.commands()));
-                }
-                case Effect.SettleMoves(var step, var namespace) -> {
-                    settle(namespace);
-                    yield new Event.Committed(step);
-                }
-                case Effect.Track(var step, var primary, var row, var chunks, var details) ->
-                    runner.commit(step, () -> changes.track(primary, row, chunks, details));
-                case Effect.ForgetCollections(var step, var database) -> {
-                    for (CollectionRow row : changes.tracked(database)) {
-                        var _ = commit(step, List.of(row.namespace()), () -> changes.drop(row.namespace(), row.uuid()));
-                    }
-                    yield new Event.Committed(step);
-                }
-                case Effect.Forget(var step, var namespace, var uuid) ->
-                    commit(step, List.of(namespace), () -> changes.drop(namespace, uuid));
-                case Effect.Untrack(var step, var namespace, var uuid, var shard) ->
-                    commit(step, List.of(namespace), () -> changes.untrack(namespace, uuid, shard));
-                case Effect.Rename(var step, var from, var to, var uuid, var replaced, var reservedOn) ->
-                    commit(step, List.of(from, to), () -> changes.rename(from, to, uuid, replaced, reservedOn));
-                case Effect.Resharding resharding -> reshardings.perform(resharding);
-                case Effect.Refine(var step, var namespace, var uuid, var key, var generation) ->
-                    commit(step, List.of(namespace), () -> changes.refine(namespace, uuid, key, generation));
-                case Effect.MovePrimary(var step, var database, var from, var to, var onlyFromThere) ->
-                    runner.commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
-                case Effect.DropDatabase(var step, var database) -> runner.commit(step, () -> runDropSteps(database));
-                case Effect.ForgetDatabase(var step, var database) ->
-                    runner.commit(step, () -> changes.dropDatabase(database));
-            };
-        } catch (CommandException e) {
-            if (closed.isDone()) {
-                throw e;
-            }
-            LogEvent.log(
-                    LOG.atInfo(), 20_000_050, "DDL step {step} was rejected: {reason}", effect.step(), e.getMessage());
-            return new Event.Refused(effect.step(), e);
-        }
-    }
-
     /** Throws LockTimeout if a stopped operation holds a lock that dropping the database needs. */
     public void checkCanDrop(String database) {
-        locks.checkNotRetained(List.of(database, MovePrimary.lockName(database)));
-    }
-
-    private void runDropSteps(String database) {
-        try {
-            checkCanDrop(database);
-        } catch (CommandException retained) {
-            // Stops the sequence, which would otherwise retry a lock that this primary never releases.
-            throw new IllegalStateException(retained.getMessage(), retained);
-        }
-        dropDatabase.accept(database);
-    }
-
-    private Event commit(String step, List<Namespace> namespaces, Runnable write) {
-        return runner.commit(
-                step,
-                () -> betweenMigrations(namespaces, () -> {
-                    write.run();
-                    return true;
-                }));
+        executor.checkCanDrop(database);
     }
 
     /**
@@ -667,40 +596,12 @@ public final class CoordinatorDriver implements AutoCloseable {
      * donor and recipient complete one by reading the catalog.
      */
     public <T> T betweenMigrations(Collection<Namespace> namespaces, Supplier<T> write) {
-        while (true) {
-            Optional<T> result = plans.unlessMigrating(namespaces, write);
-            if (result.isPresent()) {
-                return result.get();
-            }
-            namespaces.forEach(this::settle);
-        }
-    }
-
-    /** Until the last shard has put the copy in its place, not all have the same collection. */
-    private void refuseWhileCopied(Namespace namespace) {
-        if (store.get(COORDINATORS, Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
-                .isPresent()) {
-            throw ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "Cannot change the options or indexes of '%s' while it is being resharded", namespace);
-        }
+        return executor.betweenMigrations(namespaces, write);
     }
 
     /** Lets no plan of the mover for this collection stay undecided, and waits until decided ones are finished. */
     public void settleMoves(Namespace namespace) {
-        settle(namespace);
-    }
-
-    /** Every undecided plan of the collection is aborted; decided ones are waited for. */
-    private void settle(Namespace namespace) {
-        StepRunner.Backoff pauses = runner.new Backoff();
-        while (true) {
-            List<MovePlan> left = plans.of(namespace);
-            if (left.isEmpty()) {
-                return;
-            }
-            left.forEach(plan -> plans.settle(plan.id(), "a DDL operation is running on the collection"));
-            pauses.pause();
-        }
+        executor.settle(namespace);
     }
 
     private static void answer(Coordinator coordinator, Running mine) {

@@ -199,7 +199,7 @@ class DamagedPrimaryTest {
                 DamagedRecipientTest.damage(primary, bounds.get(101).get("padding", byte[].class));
 
                 assertThatThrownBy(() -> admin.run("{renameCollection: 'd.c', to: 'd.e'}"))
-                        .hasMessageContaining(".sst");
+                        .hasMessageContainingAll(".sst", "may still take effect");
                 assertThatThrownBy(
                                 () -> client.getDatabase("d").getCollection("c").drop())
                         .hasMessageContainingAll("has stopped", ".sst");
