@@ -44,6 +44,11 @@ public interface ReplicatedState {
         return true;
     }
 
+    /** Whether {@link #restore} has room for the files in a directory. Runs concurrently with the other methods. */
+    default boolean hasRoomToRestore(Path directory) throws IOException {
+        return true;
+    }
+
     /** Throws if a file that {@link #save} wrote is damaged. Runs concurrently with the other methods. */
     default void verifySaved(Path file) throws IOException {}
 

@@ -214,7 +214,7 @@ public final class Engine implements AutoCloseable {
 
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
-        long reserved = files.beginCheckpoint(folder.resolveSibling("."));
+        long reservation = files.beginCheckpoint(folder.resolveSibling("."));
         use.readLock().lock();
         try {
             check();
@@ -224,7 +224,7 @@ public final class Engine implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StorageFailure("Cannot create a checkpoint", e);
         } finally {
-            files.endCheckpoint(reserved);
+            files.endCheckpoint(reservation);
             use.readLock().unlock();
         }
     }

@@ -2,8 +2,10 @@ package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.directory.DataFolder;
+import io.ostraka.storage.files.CheckpointCopies;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
@@ -32,6 +34,9 @@ public final class StoreFiles {
     /** Left free for the journal and the manifest while a range is compacted. */
     private static final long MARGIN_BYTES = 4 << 20;
 
+    /** Covers the writes between an advance check and its checkpoint, when the caller can no longer roll back. */
+    private static final long CHECKPOINT_PREPARATION_BYTES = 64 << 20;
+
     private final Engine engine;
 
     /** The open stores of this process. The members of an embedded cluster share one disk. */
@@ -39,10 +44,7 @@ public final class StoreFiles {
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
-
-    /** The size of the running checkpoints that copy the tables to another volume. */
-    private final AtomicLong copyingBytes = new AtomicLong();
-
+    private final CheckpointCopies copies = new CheckpointCopies();
     private final ReentrantLock reservingCopy = new ReentrantLock();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
@@ -280,8 +282,12 @@ public final class StoreFiles {
 
     /** Throws OutOfDiskSpace unless a checkpoint fits beside the running ones, once the caller has deleted {@code freedBytes}. */
     public void checkRoomForCheckpoint(Path target, long freedBytes) {
-        long needed = checkpointBytes() + copyingBytes.get() + MIN_HEADROOM_BYTES - freedBytes;
-        if (target.toFile().getUsableSpace() < needed && isOnAnotherVolume(target)) {
+        checkRoomToCopy(target, CHECKPOINT_PREPARATION_BYTES - freedBytes);
+    }
+
+    private void checkRoomToCopy(Path target, long extraBytes) {
+        long needed = checkpointBytes() + copies.remainingBytes() + MIN_HEADROOM_BYTES + extraBytes;
+        if (target.toFile().getUsableSpace() < needed && onDifferentVolumes(target, directory())) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "A checkpoint needs %d free bytes in %s, because db/ is on another volume. Keep the data directory on one volume, or enlarge that one.",
                     needed, target);
@@ -295,27 +301,38 @@ public final class StoreFiles {
     /** Reserves space for a checkpoint in a directory, or throws OutOfDiskSpace. Pass the result to {@link #endCheckpoint}. */
     long beginCheckpoint(Path target) {
         checkNotFrozen("create a checkpoint");
-        if (!isOnAnotherVolume(target)) {
+        if (!onDifferentVolumes(target, directory())) {
             return 0;
         }
         reservingCopy.lock();
         try {
-            checkRoomForCheckpoint(target);
-            long bytes = checkpointBytes();
-            copyingBytes.addAndGet(bytes);
-            return bytes;
+            checkRoomToCopy(target, 0);
+            return copies.begin(target, checkpointBytes());
         } finally {
             reservingCopy.unlock();
         }
     }
 
-    void endCheckpoint(long reservedBytes) {
-        copyingBytes.addAndGet(-reservedBytes);
+    void endCheckpoint(long reservation) {
+        copies.end(reservation);
     }
 
-    private boolean isOnAnotherVolume(Path target) {
+    /** Whether the tables in a directory fit beside the store. From another volume, they are copied instead of linked. Takes no lock. */
+    public boolean hasRoomToInstall(Path tables) throws IOException {
+        Path target = directory().resolveSibling(".");
+        return !onDifferentVolumes(tables, target)
+                || target.toFile().getUsableSpace()
+                                - MIN_FREE_BYTES
+                                - Math.min(
+                                        writtenSinceFlush.get(), engine.limits().writeBufferBytes())
+                        >= Directories.list(tables, ".*").stream()
+                                .mapToLong(file -> file.toFile().length())
+                                .sum();
+    }
+
+    private static boolean onDifferentVolumes(Path first, Path second) {
         try {
-            return !Files.getFileStore(target).equals(Files.getFileStore(directory()));
+            return !Files.getFileStore(first).equals(Files.getFileStore(second));
         } catch (IOException unknown) {
             return false; // Some containers hide their mount points.
         }
@@ -325,7 +342,7 @@ public final class StoreFiles {
     public long workingBytes() {
         // Each other store keeps writing until it next samples the free space.
         return processFlushBytes()
-                + copyingBytes.get()
+                + copies.reservedBytes(this::freeBytes)
                 + (stores.size() - 1) * MARGIN_BYTES
                 + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
     }

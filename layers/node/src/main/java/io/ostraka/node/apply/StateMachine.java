@@ -289,6 +289,11 @@ public final class StateMachine implements ReplicatedState {
     }
 
     @Override
+    public boolean hasRoomToRestore(Path directory) throws IOException {
+        return engine.files().hasRoomToInstall(directory);
+    }
+
+    @Override
     public void prepareSave() {
         engine.flushBacklog();
     }

@@ -192,7 +192,7 @@ final class RaftMembership {
                 }
                 // Ratis checks its own timeout only while there are no writes.
                 if (control.silence().getOrDefault(added.id(), 0L) > MAX_SYNC_SILENCE_MILLIS) {
-                    throw notYet(added.address() + " stopped replying during initial sync");
+                    throw notYet(added.address() + " stopped replying or ran out of disk space during initial sync");
                 }
                 operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
             }

@@ -45,11 +45,27 @@ final class IncomingCheckpoint {
     /** The checkpoint index of each staged transfer that a full disk ended. */
     private final Map<Path, Long> aborted = new HashMap<>();
 
+    private boolean hadRoom = true;
+
     IncomingCheckpoint(Path group, ReplicatedState state) {
         this.state = state;
         this.group = group;
         staging = group.resolve("tmp");
         received = staging.resolve("received");
+    }
+
+    /** Whether the tables received so far can be installed. Tables are sent first, so the last chunk checks them all. */
+    synchronized boolean hasRoomToInstall() throws IOException {
+        boolean room = Files.notExists(received) || state.hasRoomToRestore(received);
+        if (hadRoom && !room) {
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_943,
+                    "The resync is paused: the data directory has no room for a copy of {directory}, which is on another volume. Enlarge the volume of the data directory",
+                    received);
+        }
+        hadRoom = room;
+        return room;
     }
 
     /** Syncs each file as it completes, so that publishing takes about the same time for any size. */

@@ -2,6 +2,7 @@ package io.ostraka.acceptance.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.MongoServerException;
@@ -16,8 +17,10 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -183,6 +186,30 @@ class FullVolumeTest {
     }
 
     @Test
+    void theLeastSpaceThatAdmitsASecondMemberIsEnough() throws IOException {
+        String primary = start(400, OnVolume.RAFT);
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1)));
+            Document add = new Document(
+                    "replSetReconfig",
+                    new Document("_id", "r")
+                            .append("version", 2)
+                            .append("members", List.of(member(0, primary, 1), member(1, start(3000), 0))));
+            Path volume = volumes.getFirst();
+            new Admin(client).run("{fsync: 1}");
+            try (FileChannel filler = FileChannel.open(takeSpace(volume), StandardOpenOption.WRITE)) {
+                while (catchThrowable(() -> client.getDatabase("admin").runCommand(add))
+                        instanceof RuntimeException e) {
+                    assertThat(e).hasMessageContaining("OutOfDiskSpace");
+                    long needed = Long.parseLong(e.getMessage().replaceAll(".*needs (\\d+).*", "$1"));
+                    filler.truncate(filler.size() - (needed - volume.toFile().getUsableSpace()));
+                }
+            }
+            awaitPrimary(client);
+        }
+    }
+
+    @Test
     void aForcedRecoveryIsRejectedIfItsCheckpointDoesNotFit() throws IOException {
         String survivor = start(400, OnVolume.ALL_BUT_DB_AND_RAFT);
         try (MongoClient client = connect(survivor)) {
@@ -204,6 +231,31 @@ class FullVolumeTest {
             Files.delete(filler);
             client.getDatabase("admin").runCommand(force);
             assertThat(data.countDocuments()).isEqualTo(300);
+        }
+    }
+
+    @Test
+    void aResyncFromASeparateRaftVolumeWaitsForRoom() throws IOException {
+        String primary = start(3000);
+        String joining = start(600, OnVolume.ALL_BUT_DB_AND_RAFT);
+        try (MongoClient client = connect(primary);
+                MongoClient second = connect(joining)) {
+            initiate(client, List.of(member(0, primary, 1)));
+            insert(client.getDatabase("d").getCollection("c"), 400);
+            Path filler = takeSpace(volumes.getLast());
+            Document config = new Document("_id", "r")
+                    .append("version", 2)
+                    .append(
+                            "members",
+                            List.of(member(0, primary, 1), member(1, joining, 0).append("votes", 0)));
+            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
+                    .hasMessageContaining("the primary will keep retrying");
+            Awaiting.await(() -> processes.getLast().output().contains("The resync is paused"));
+
+            Files.delete(filler);
+            Awaiting.await(() -> new Admin(second).run("{hello: 1}").getBoolean("secondary"));
+            assertThat(second.getDatabase("d").getCollection("c").countDocuments())
+                    .isEqualTo(400);
         }
     }
 
