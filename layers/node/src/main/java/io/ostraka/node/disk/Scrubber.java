@@ -143,6 +143,9 @@ public final class Scrubber {
             verifiedBytes.addAndGet(size);
             damaged.remove(file);
         } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains("Too many open files")) {
+                throw e; // The file may be intact. The next pass verifies it.
+            }
             if (isInUse(file)) {
                 damaged.add(file);
                 LogEvent.log(

@@ -370,7 +370,10 @@ public final class Member implements AutoCloseable {
 
     /** Returns the error after which this member must be stopped. */
     public Optional<Throwable> failure() {
-        return engine.failure().or(set.group()::failure).or(tasks::failure);
+        return engine.failure()
+                .or(set.group()::failure)
+                .or(tasks::failure)
+                .or(() -> Optional.ofNullable(local).flatMap(Member::failure));
     }
 
     /** Releases expired and idle resources. Called once a second. */

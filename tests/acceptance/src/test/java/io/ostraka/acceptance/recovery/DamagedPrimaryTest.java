@@ -152,6 +152,25 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    void aMemberStopsIfTheStoreOfItsLocalDatabaseFails(@TempDir Path root) throws IOException {
+        try (LocalMembers members = new LocalMembers()) {
+            Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+            var local = node.client().getDatabase("local");
+            local.getCollection("c").insertMany(DOCUMENTS);
+            node.admin().run("{fsync: 1, lock: true}");
+            DamagedRecipientTest.damage(
+                    node.directory().resolve("local/db"), DOCUMENTS.getFirst().get("padding", byte[].class));
+            node.admin().run("{fsyncUnlock: 1}");
+
+            assertThatThrownBy(() -> local.runCommand(new Document("compact", "c")))
+                    .isInstanceOf(MongoException.class);
+
+            Awaiting.await(() -> node.process().failure().isPresent());
+            assertThat(node.process().failure().orElseThrow()).hasMessageContainingAll("local", ".sst");
+        }
+    }
+
+    @Test
     void aConfigServerThatCannotStartNamesTheFile(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node node = members.replicaSet(Kind.CONFIG, root, 2).getFirst();

@@ -56,8 +56,12 @@ class DamagedRecipientTest {
     }
 
     static void damage(Node node, byte[] value) throws IOException {
+        damage(node.directory().resolve("db"), value);
+    }
+
+    static void damage(Path store, byte[] value) throws IOException {
         String part = new String(value, 100, 16, ISO_8859_1);
-        for (Path table : Directories.list(node.directory().resolve("db"), ".*sst")) {
+        for (Path table : Directories.list(store, ".*sst")) {
             String damaged = Files.readString(table, ISO_8859_1).replace(part, "x".repeat(part.length()));
             Files.writeString(table, damaged, ISO_8859_1, StandardOpenOption.WRITE);
         }

@@ -1,0 +1,65 @@
+package io.ostraka.acceptance.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.ClusterByHand;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class OpenFileLimitTest {
+    private static final int FILES = 1024;
+
+    private final int port = ChildProcess.freePorts(1);
+
+    @Test
+    void idleConnectionsLeaveFileDescriptorsForTheStore(@TempDir Path root) throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        try (ChildProcess server = start(root);
+                MongoClient client = ClusterByHand.direct("127.0.0.1:" + port)) {
+            client.getDatabase("d").getCollection("c").insertOne(new Document());
+            for (int i = 0; i < FILES; i++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+            idle.getLast().setSoTimeout(20_000);
+            assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
+
+            new Admin(client).run("{fsync: 1}");
+
+            assertThat(server.output()).doesNotContain("Too many open files");
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    private ChildProcess start(Path root) {
+        List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=" + FILES));
+        command.addAll(ChildProcess.command(
+                ChildProcess.classPath(),
+                "io.ostraka.server.cli.Main",
+                "mongod",
+                "--port",
+                "" + port,
+                "--dbpath",
+                root.toString()));
+        return ChildProcess.startCommand(command, line -> line.contains("\"id\": 23016"));
+    }
+}
