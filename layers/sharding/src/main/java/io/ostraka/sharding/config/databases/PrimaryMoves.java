@@ -234,23 +234,19 @@ public final class PrimaryMoves implements Jobs {
         for (Namespace namespace : untracked(database, from, operation).keySet()) {
             track(namespace, from, operation);
         }
+        // A collection that is renamed during one pass is found by the next.
+        for (int pass = 1; pass <= ROUNDS_MAX; pass++) {
+            for (CollectionRow collection : unshardedOn(database, from)) {
+                migrate(collection, from, to, pass < ROUNDS_MAX, operation);
+            }
+            if (unshardedOn(database, from).isEmpty()) {
+                break;
+            }
+        }
         Map<Namespace, UUID> moved = new TreeMap<>();
         for (CollectionRow collection : services.catalog().collections(Optional.of(database))) {
             awaitRenameTo(collection, operation);
-            Optional<ShardId> owner = services.catalog()
-                    .table(collection.namespace())
-                    .filter(_ -> collection.isUnsplittable())
-                    .map(table -> table.shards().iterator().next());
-            if (owner.equals(Optional.of(from))) {
-                moves.moveWhenFree(
-                        collection.namespace(),
-                        MoveCollectionCommands.ID.lowestBound(),
-                        MoveCollectionCommands.ID.highestBound(),
-                        to,
-                        true,
-                        operation);
-                moved.put(collection.namespace(), collection.uuid());
-            } else if (owner.equals(Optional.of(to))) {
+            if (isUnshardedOn(collection, to)) {
                 moved.put(collection.namespace(), collection.uuid());
             }
         }
@@ -262,6 +258,50 @@ public final class PrimaryMoves implements Jobs {
             }
         }
         return moved;
+    }
+
+    private List<CollectionRow> unshardedOn(String database, ShardId shard) {
+        return services.catalog().collections(Optional.of(database)).stream()
+                .filter(collection -> isUnshardedOn(collection, shard))
+                .toList();
+    }
+
+    /** False also if the collection was dropped, renamed, replaced or sharded since it was listed. */
+    private boolean isUnshardedOn(CollectionRow listed, ShardId shard) {
+        return services.catalog()
+                .collection(listed.namespace())
+                .filter(now -> now.uuid().equals(listed.uuid()) && now.isUnsplittable())
+                .flatMap(now -> services.catalog().table(now.namespace()))
+                .filter(table -> table.shards().contains(shard))
+                .isPresent();
+    }
+
+    /** @param mayDefer whether a later pass can repeat a migration that another DDL operation aborts */
+    private void migrate(CollectionRow collection, ShardId from, ShardId to, boolean mayDefer, Operation operation) {
+        awaitRenameTo(collection, operation);
+        if (!isUnshardedOn(collection, from)) {
+            return;
+        }
+        Namespace namespace = collection.namespace();
+        try {
+            moves.moveWhenFree(
+                    namespace,
+                    MoveCollectionCommands.ID.lowestBound(),
+                    MoveCollectionCommands.ID.highestBound(),
+                    to,
+                    true,
+                    operation);
+        } catch (CommandException failed) {
+            operation.checkAlive();
+            if (!mayDefer || failed.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS) {
+                throw failed;
+            }
+            if (services.driver().isChanging(namespace)) {
+                var _ = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> true);
+            } else if (isUnshardedOn(collection, from) || isUnshardedOn(collection, to)) {
+                throw failed;
+            }
+        }
     }
 
     /** A collection must stay tracked until its shard has renamed it. Otherwise a write would create another in its place. */
