@@ -1,13 +1,11 @@
 package io.ostraka.server.options;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.wire.transport.HostAddresses;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,11 +80,6 @@ public record ServerSettings(
     /** Connections at once, where none is set: what MongoDB takes. */
     public static final int DEFAULT_MAX_CONNECTIONS = 65_536;
 
-    /** File descriptors for the JVM, logs and outgoing connections. */
-    private static final int RESERVED_FILES = 256;
-
-    private static final int MIN_DEFAULT_CONNECTIONS = 64;
-
     /** What was asked for instead of a start. */
     public enum Only {
         NOTHING,
@@ -156,7 +149,7 @@ public record ServerSettings(
                 rotate,
                 given.value("pidfilepath").map(Path::of),
                 fork,
-                given.number("maxConns", defaultMaxConnections(role), 5, 1_000_000),
+                given.number("maxConns", DEFAULT_MAX_CONNECTIONS, 5, 1_000_000),
                 slow(given),
                 oplog(given),
                 CacheSize.of(given),
@@ -166,17 +159,6 @@ public record ServerSettings(
                 shown(table, given),
                 HttpOptions.of(given.value("http-port"), given.value("http-bind-ip"), given.value("http-hosts")),
                 new SecurityOptions(given));
-    }
-
-    /** A member stops if it cannot open a file, and its table files can take a quarter of the file descriptors. */
-    private static int defaultMaxConnections(Role role) {
-        long files = role != Role.ROUTER
-                        && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : -1;
-        return files < 0
-                ? DEFAULT_MAX_CONNECTIONS
-                : Math.clamp(files - files / 4 - RESERVED_FILES, MIN_DEFAULT_CONNECTIONS, DEFAULT_MAX_CONNECTIONS);
     }
 
     private static List<String> parameters(Given given) {

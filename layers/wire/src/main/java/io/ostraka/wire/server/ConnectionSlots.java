@@ -30,12 +30,24 @@ final class ConnectionSlots {
     /** Allows an unauthenticated connection 32 KB of half the heap, for its buffers, stack and handshake. */
     private static final long MAX_UNAUTHENTICATED = MemoryBudget.HEAP.capacity() / (32 << 10);
 
+    /** Lets the servers of one process reach each other while clients hold most of its file descriptors. */
+    private static final int MIN_SLOTS = 8;
+
     private final AtomicLong arrivals = new AtomicLong();
-    private final int limit;
+    private final int configuredLimit;
+    private volatile int limit;
     private final Set<ServerConnection> holders = ConcurrentHashMap.newKeySet();
 
     ConnectionSlots(int limit) {
+        configuredLimit = limit;
         this.limit = limit;
+    }
+
+    /** Call this for each new connection. The server counts as full while the process is short of file descriptors. */
+    void updateLimit() {
+        limit = FileDescriptors.PROCESS.admitConnection()
+                ? configuredLimit
+                : Math.min(configuredLimit, Math.max(MIN_SLOTS, holders.size()));
     }
 
     boolean isFull() {

@@ -210,6 +210,7 @@ public final class WireServer implements AutoCloseable {
     }
 
     private void admit(Link link) {
+        slots.updateLimit();
         if (requiresAuthentication() && slots.needsEviction()) {
             for (ServerConnection evicted : slots.evict(nanos())) {
                 log(20_000_253, "Closing an unauthenticated connection because there are too many", evicted);

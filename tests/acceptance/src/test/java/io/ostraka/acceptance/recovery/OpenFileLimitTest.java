@@ -41,6 +41,11 @@ class OpenFileLimitTest {
             assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
 
             new Admin(client).run("{fsync: 1}");
+            assertThat(new Admin(client)
+                            .run("{serverStatus: 1}")
+                            .get("connections", Document.class)
+                            .getInteger("current"))
+                    .isGreaterThan(FILES * 2 / 3);
 
             assertThat(server.output()).doesNotContain("Too many open files");
         } finally {
@@ -56,6 +61,8 @@ class OpenFileLimitTest {
                 ChildProcess.classPath(),
                 "io.ostraka.server.cli.Main",
                 "mongod",
+                "--maxConns",
+                "5000",
                 "--port",
                 "" + port,
                 "--dbpath",

@@ -1,0 +1,50 @@
+package io.ostraka.wire.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps incoming connections from taking the last file descriptors, because a store stops if it cannot create a file. Thread-safe. */
+@NullMarked
+final class FileDescriptors {
+    static final FileDescriptors PROCESS = new FileDescriptors();
+
+    private static final int RESERVE_DIVISOR = 10;
+    private static final int MAX_RESERVE = 2_048;
+
+    /** Counting takes time for each open descriptor, so one count admits up to this many connections. */
+    private static final int MAX_UNCOUNTED = 256;
+
+    private long uncounted;
+
+    private FileDescriptors() {}
+
+    /** Counts a new connection, and returns whether it leaves the reserve free. */
+    synchronized boolean admitConnection() {
+        if (uncounted == 0) {
+            uncounted = Math.clamp(spare() / 4, 0, MAX_UNCOUNTED);
+        }
+        if (uncounted == 0) {
+            return false;
+        }
+        uncounted--;
+        return true;
+    }
+
+    private static long spare() {
+        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
+            return Long.MAX_VALUE;
+        }
+        long limit = unix.getMaxFileDescriptorCount();
+        try {
+            return limit < 0
+                    ? Long.MAX_VALUE
+                    : limit - Math.min(limit / RESERVE_DIVISOR, MAX_RESERVE) - unix.getOpenFileDescriptorCount();
+        } catch (InternalError cannotCount) {
+            // Counting needs a descriptor itself, and on Linux a mounted /proc.
+            return Files.isDirectory(Path.of("/proc/self/fd")) ? 0 : Long.MAX_VALUE;
+        }
+    }
+}
