@@ -54,7 +54,7 @@ final class IncomingCheckpoint {
         received = staging.resolve("received");
     }
 
-    /** Whether the tables received so far can be installed. Tables are sent first, so the last chunk checks them all. */
+    /** Whether the tables received so far can be installed. Only a 0.2.0 primary can send a table last, which is not counted. */
     synchronized boolean hasRoomToInstall() throws IOException {
         boolean room = Files.notExists(received) || state.hasRoomToRestore(received);
         if (hadRoom && !room) {
