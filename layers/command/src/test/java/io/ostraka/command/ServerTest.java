@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -228,6 +229,7 @@ class ServerTest {
     }
 
     @Test
+    @Tag("long")
     void closesConnectionsBeyondTheBound() throws IOException {
         try (EchoServer echo = new EchoServer(ServerLimits.DEFAULT.withMaxConnections(2));
                 RawClient one = new RawClient(echo.port);

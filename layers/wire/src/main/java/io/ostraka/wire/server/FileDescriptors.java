@@ -18,13 +18,16 @@ final class FileDescriptors {
     private static final int MAX_UNCOUNTED = 256;
 
     private long uncounted;
+    private long reserve;
+    private long lastSpare;
 
     private FileDescriptors() {}
 
     /** Counts a new connection, and returns whether it leaves the reserve free. */
     synchronized boolean admitConnection() {
         if (uncounted == 0) {
-            uncounted = Math.clamp(spare() / 4, 0, MAX_UNCOUNTED);
+            lastSpare = spare();
+            uncounted = Math.clamp(lastSpare / 4, 0, MAX_UNCOUNTED);
         }
         if (uncounted == 0) {
             return false;
@@ -33,18 +36,22 @@ final class FileDescriptors {
         return true;
     }
 
-    private static long spare() {
+    /** Whether the last count left room for connections of the cluster, which may use half of the reserve. */
+    synchronized boolean hasRoomForCluster() {
+        return lastSpare > -reserve / 2;
+    }
+
+    private long spare() {
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
             return Long.MAX_VALUE;
         }
         long limit = unix.getMaxFileDescriptorCount();
+        reserve = Math.min(limit / RESERVE_DIVISOR, MAX_RESERVE);
         try {
-            return limit < 0
-                    ? Long.MAX_VALUE
-                    : limit - Math.min(limit / RESERVE_DIVISOR, MAX_RESERVE) - unix.getOpenFileDescriptorCount();
+            return limit < 0 ? Long.MAX_VALUE : limit - reserve - unix.getOpenFileDescriptorCount();
         } catch (InternalError cannotCount) {
             // Counting needs a descriptor itself, and on Linux a mounted /proc.
-            return Files.isDirectory(Path.of("/proc/self/fd")) ? 0 : Long.MAX_VALUE;
+            return Files.isDirectory(Path.of("/proc/self/fd")) ? -reserve : Long.MAX_VALUE;
         }
     }
 }

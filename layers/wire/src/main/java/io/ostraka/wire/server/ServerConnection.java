@@ -72,6 +72,9 @@ final class ServerConnection {
     /** The kill marks of requests of a process of the cluster, by request id. */
     private final Map<Integer, CompletableFuture<CommandException>> running = new ConcurrentHashMap<>();
 
+    /** Whether the server was full when it accepted this connection. */
+    private final boolean clusterOnly;
+
     private volatile Client client;
 
     /** The next {@code getMore} of an exhaust cursor. It runs as a new request, with its own memory reservations. */
@@ -84,7 +87,13 @@ final class ServerConnection {
     private volatile long runningSince;
 
     ServerConnection(
-            WireServer server, Link link, long number, Optional<ClusterHandshake> handshake, int requestsAtOnce) {
+            WireServer server,
+            Link link,
+            long number,
+            Optional<ClusterHandshake> handshake,
+            int requestsAtOnce,
+            boolean clusterOnly) {
+        this.clusterOnly = clusterOnly;
         this.server = server;
         this.link = link;
         transfer = new TransferWatch(link::progress, PROGRESS_BYTES, server.nanos());
@@ -190,6 +199,16 @@ final class ServerConnection {
 
     /** @return whether the connection goes on */
     private boolean take(Incoming incoming) throws IOException {
+        if (incoming instanceof Incoming.Msg msg
+                && handshake.isPresent()
+                && msg.message().body().size() <= RequestMemory.EXEMPT_BYTES
+                && ClusterHandshake.concerns(msg.message().body())) {
+            return shakeHands(msg);
+        }
+        if (clusterOnly && !client.ofCluster()) {
+            server.rejectIfProvisional(this);
+            return false;
+        }
         switch (incoming) {
             case Incoming.Wrong wrong -> {
                 LogEvent.log(
@@ -206,11 +225,6 @@ final class ServerConnection {
                 return true;
             }
             case Incoming.Msg msg -> {
-                if (handshake.isPresent()
-                        && msg.message().body().size() <= RequestMemory.EXEMPT_BYTES
-                        && ClusterHandshake.concerns(msg.message().body())) {
-                    return shakeHands(msg);
-                }
                 if (client.ofCluster()) {
                     if (ClusterProtocol.CANCEL.equals(msg.message().body().firstName())) {
                         cancel(msg.message().body());
@@ -326,6 +340,7 @@ final class ServerConnection {
                         User.CLUSTER,
                         true,
                         client.connection());
+                server.admitFromCluster(this);
             }
             send(FrameEncoder.encode(reply(msg.requestId(), answer)));
             return true;

@@ -61,6 +61,7 @@ public final class WireServer implements AutoCloseable {
     private final Parts parts;
     private final NetworkCounters counters;
     private final ConnectionSlots slots;
+    private final ProvisionalConnections provisional = new ProvisionalConnections();
     private final Map<Long, ServerConnection> connections = new ConcurrentHashMap<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final ReaderThreads readers;
@@ -218,20 +219,20 @@ public final class WireServer implements AutoCloseable {
                 endOperations(evicted);
             }
         }
-        if (slots.isFull() || isClosing()) {
-            counters.reject();
-            link.close();
-            LOG.atInfo()
-                    .addKeyValue("id", 22942)
-                    .addKeyValue("remote", link.remote())
-                    .log("Connection refused because there are too many open connections");
+        boolean full = slots.isFull();
+        if (isClosing() || (full && (parts.clusterKey().isEmpty() || !FileDescriptors.PROCESS.hasRoomForCluster()))) {
+            reject(link);
             return;
         }
         long number = counters.open();
         Optional<ClusterHandshake> handshake = parts.clusterKey().map(key -> new ClusterHandshake(key, parts.ids()));
         ServerConnection connection = new ServerConnection(
-                this, link, number, handshake, parts.limits().perClusterConnection());
-        slots.take(connection);
+                this, link, number, handshake, parts.limits().perClusterConnection(), full);
+        if (full) {
+            provisional.add(connection, nanos()).ifPresent(this::rejectIfProvisional);
+        } else {
+            slots.take(connection);
+        }
         connections.put(number, connection);
         log(22943, "Connection accepted", connection);
         String name = "conn" + number;
@@ -239,6 +240,7 @@ public final class WireServer implements AutoCloseable {
             try {
                 connection.serve();
             } finally {
+                rejectIfProvisional(connection);
                 slots.release(connection);
                 connections.remove(number);
                 counters.closed();
@@ -250,6 +252,28 @@ public final class WireServer implements AutoCloseable {
         if (isClosing()) {
             link.close();
         }
+    }
+
+    /** Gives a slot to a provisional connection that has completed the cluster handshake, even above the limit. */
+    void admitFromCluster(ServerConnection connection) {
+        if (provisional.remove(connection)) {
+            slots.take(connection);
+        }
+    }
+
+    void rejectIfProvisional(ServerConnection connection) {
+        if (provisional.remove(connection)) {
+            reject(connection.link());
+        }
+    }
+
+    private void reject(Link link) {
+        counters.reject();
+        link.close();
+        LOG.atInfo()
+                .addKeyValue("id", 22942)
+                .addKeyValue("remote", link.remote())
+                .log("Connection refused because there are too many open connections");
     }
 
     private void log(int id, String what, ServerConnection connection) {
@@ -278,6 +302,7 @@ public final class WireServer implements AutoCloseable {
                 parts.cursors().closeIdle();
                 everySecond.forEach(Runnable::run);
                 long now = parts.clock().nanos();
+                provisional.timedOut(now).forEach(this::rejectIfProvisional);
                 for (ServerConnection connection : connections.values()) {
                     Link link = connection.link();
                     endIfSlow(

@@ -205,6 +205,26 @@ class MemberAuthenticationTest {
         }
     }
 
+    @Test
+    void aFullServerAcceptsOnlyMembers() throws Exception {
+        String key = keyFlag(directory, "sharedKey");
+        List<Link> links = new ArrayList<>();
+        try (var server = new TransportServer(key, Clock.SYSTEM, ServerLimits.DEFAULT.withMaxConnections(1))) {
+            Link user = open(server, "login", links);
+            for (int i = 0; i < 40; i++) {
+                links.add(server.connect(""));
+            }
+
+            assertThat(server.acceptsMember(key)).isTrue();
+            assertThat(server.acceptsMember(keyFlag(directory, "anotherKey"))).isFalse();
+            assertThatThrownBy(() -> open(server, "login", links)).isInstanceOf(IOException.class);
+            assertThat(links.get(1).receive()).isNull();
+            assertThat(exchange(user, frame("ping", 0))).containsKey("ok");
+        } finally {
+            links.forEach(Link::close);
+        }
+    }
+
     private static Link open(TransportServer server, String command, List<Link> links) throws IOException {
         Link link = server.connect("");
         links.add(link);
