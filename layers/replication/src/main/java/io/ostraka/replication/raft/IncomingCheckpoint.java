@@ -54,9 +54,14 @@ final class IncomingCheckpoint {
         received = staging.resolve("received");
     }
 
-    /** Whether the tables received so far can be installed. Only a 0.2.0 primary can send a table last, which is not counted. */
+    /** Whether the tables received so far can be installed. Incomplete ones count, because a 0.2.0 primary can send a table last. */
     synchronized boolean hasRoomToInstall() throws IOException {
         boolean room = Files.notExists(received) || state.hasRoomToRestore(received);
+        for (Path transfer : Directories.list(staging, "snapshot-.*")) {
+            for (Path checkpoint : Directories.list(transfer, "checkpoint_.*")) {
+                room = room && state.hasRoomToRestore(checkpoint);
+            }
+        }
         if (hadRoom && !room) {
             LogEvent.log(
                     LOG.atError(),
