@@ -4,6 +4,7 @@ import static io.ostraka.acceptance.recovery.LocalMembers.documents;
 import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
@@ -40,6 +41,8 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,6 +133,32 @@ class DiskSpaceTest {
                 .hasMessageContaining("disable changeStreamPreAndPostImages");
         database.runCommand(Document.parse("{collMod: 'c', changeStreamPreAndPostImages: {enabled: false}}"));
         assertThat(data.deleteMany(new Document()).getDeletedCount()).isEqualTo(10);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPrimaryResumesIfItsFirstCheckpointNoLongerFitsOnceWritesStop() throws IOException {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        data(node.client()).insertOne(new Document());
+        Path raft = node.directory().resolve("raft");
+        // /proc is another volume and reports no free space.
+        Path full = Files.createSymbolicLink(root.resolve("full"), Path.of("/proc"));
+        var group = node.process().member().set().group();
+        group.leadership()
+                .orElseThrow()
+                .whenOver(
+                        () -> assertThat(full.toFile().renameTo(raft.toFile())).isTrue());
+        String startRaft = "{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}";
+
+        try {
+            assertThatThrownBy(() -> node.admin().run(startRaft)).hasMessageContaining("A checkpoint needs");
+        } finally {
+            Files.delete(raft);
+        }
+
+        assertThat(node.process().member().isLeader()).isTrue();
+        Awaiting.await(() -> catchThrowable(() -> data(node.client()).insertOne(new Document())) == null);
+        assertThat(data(members.restart(node).client()).countDocuments()).isEqualTo(2);
     }
 
     @ParameterizedTest
