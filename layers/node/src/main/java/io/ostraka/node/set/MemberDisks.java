@@ -1,6 +1,8 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.directory.DeletionSpace.Headroom;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.DiskReserve.Capacity;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -114,12 +117,29 @@ public final class MemberDisks {
         long admitted = reserve.deletions().admittedBytes();
         poll(others, admitted);
         for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
-            boolean enough = limitWrites(lastReports(others), voters.size() / 2);
+            // A member in initial sync is configured to vote, but is not part of the majority yet.
+            List<UUID> active = activeVoters();
+            List<String> hosts = active.stream()
+                    .flatMap(id -> set.known().flatMap(known -> known.member(id)).stream())
+                    .map(SetConfig.Member::host)
+                    .toList();
+            boolean enough = limitWrites(
+                    lastReports(others).stream()
+                            .filter(report -> hosts.contains(report.probe().host()))
+                            .toList(),
+                    Math.min(voters.size(), active.size()) / 2);
             operation.sleep(FAST_POLL_INTERVAL);
             if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_DELETION_BYTES) {
                 return;
             }
         }
+    }
+
+    private List<UUID> activeVoters() {
+        return set.raft().map(RaftGroup::members).orElse(List.of()).stream()
+                .filter(RaftMember::votes)
+                .map(RaftMember::id)
+                .toList();
     }
 
     /** Polls in parallel and waits only briefly, so that a stalled member does not delay the reports of the others. */

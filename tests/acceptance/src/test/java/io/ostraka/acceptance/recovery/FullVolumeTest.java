@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.Document;
@@ -153,6 +154,27 @@ class FullVolumeTest {
             } finally {
                 processes.getFirst().kill();
             }
+        }
+    }
+
+    @Test
+    void aFullMemberInInitialSyncDoesNotStopWrites() throws IOException {
+        String primary = start(3000);
+        try (MongoClient client = connect(primary)) {
+            initiate(client, List.of(member(0, primary, 1)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data, 600);
+            Document config = new Document("_id", "r")
+                    .append("version", 2)
+                    .append("members", List.of(member(0, primary, 1), member(1, start(600), 0)));
+            takeSpace(volumes.getLast());
+            assertThatThrownBy(() -> client.getDatabase("admin")
+                            .withTimeout(2, TimeUnit.MINUTES)
+                            .runCommand(new Document("replSetReconfig", config)))
+                    .hasMessageContaining("the primary will keep retrying");
+
+            assertThat(acceptsInserts(data.withWriteConcern(WriteConcern.MAJORITY)))
+                    .isTrue();
         }
     }
 
