@@ -105,6 +105,7 @@ final class ConnectionSlots {
     private List<ServerConnection> release(Stream<Candidate> candidates) {
         List<ServerConnection> evicted = candidates.map(Candidate::connection).toList();
         evicted.forEach(this::release);
+        FileDescriptors.PROCESS.creditEvicted(evicted.size());
         return evicted;
     }
 }
