@@ -73,21 +73,10 @@ final class ConnectionSlots {
      * them for the caller to close. Returns none if unauthenticated connections are within their share.
      */
     List<ServerConnection> evict(long nowNanos) {
-        Map<Optional<InetAddress>, List<Candidate>> byAddress = new HashMap<>();
-        int unauthenticated = 0;
-        for (ServerConnection connection : holders) {
-            if (connection.lacksAuthentication()) {
-                unauthenticated++;
-                byAddress
-                        .computeIfAbsent(connection.link().remoteAddress(), _ -> new ArrayList<>())
-                        .add(new Candidate(connection, nowNanos - connection.lastUnauthenticatedActivity()));
-            }
-        }
+        Map<Optional<InetAddress>, List<Candidate>> byAddress = candidatesByAddress(nowNanos);
+        int unauthenticated = byAddress.values().stream().mapToInt(List::size).sum();
         if (unauthenticated > MAX_UNAUTHENTICATED) {
-            return release(byAddress.values().stream()
-                    .sorted(Comparator.comparingInt(each -> -each.size()))
-                    .flatMap(ConnectionSlots::longestSilentFirst)
-                    .limit(unauthenticated - MAX_UNAUTHENTICATED));
+            return release(busiestAddressFirst(byAddress).limit(unauthenticated - MAX_UNAUTHENTICATED));
         }
         int excess = isFull() ? unauthenticated - limit / 2 : 0;
         if (excess <= 0) {
@@ -95,6 +84,39 @@ final class ConnectionSlots {
         }
         return release(longestSilentFirst(Collections.max(byAddress.values(), Comparator.comparingInt(List::size)))
                 .limit(Math.clamp(limit / EVICTION_BATCH_DIVISOR, 1, excess)));
+    }
+
+    /**
+     * Frees slots of unauthenticated connections above their share until the reserve of file descriptors is free, and
+     * returns them for the caller to close. A store opens files even while no connection arrives.
+     */
+    List<ServerConnection> evictForFileDescriptors(long nowNanos) {
+        long excess =
+                holders.stream().filter(ServerConnection::lacksAuthentication).count()
+                        - Math.max(MIN_SLOTS, holders.size() / 2);
+        long shortage = excess > 0 ? FileDescriptors.PROCESS.countShortage() : 0;
+        if (shortage == 0) {
+            return List.of();
+        }
+        return release(busiestAddressFirst(candidatesByAddress(nowNanos)).limit(Math.min(excess, shortage)));
+    }
+
+    private Map<Optional<InetAddress>, List<Candidate>> candidatesByAddress(long nowNanos) {
+        Map<Optional<InetAddress>, List<Candidate>> byAddress = new HashMap<>();
+        for (ServerConnection connection : holders) {
+            if (connection.lacksAuthentication()) {
+                byAddress
+                        .computeIfAbsent(connection.link().remoteAddress(), _ -> new ArrayList<>())
+                        .add(new Candidate(connection, nowNanos - connection.lastUnauthenticatedActivity()));
+            }
+        }
+        return byAddress;
+    }
+
+    private static Stream<Candidate> busiestAddressFirst(Map<Optional<InetAddress>, List<Candidate>> byAddress) {
+        return byAddress.values().stream()
+                .sorted(Comparator.comparingInt(each -> -each.size()))
+                .flatMap(ConnectionSlots::longestSilentFirst);
     }
 
     private static Stream<Candidate> longestSilentFirst(List<Candidate> candidates) {

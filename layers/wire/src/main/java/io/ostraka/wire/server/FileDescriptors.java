@@ -28,6 +28,14 @@ final class FileDescriptors {
 
     record Usage(long open, long limit) {
         static final Usage UNLIMITED = new Usage(0, Integer.MAX_VALUE);
+
+        long reserve() {
+            return Math.min(limit / RESERVE_DIVISOR, MAX_RESERVE);
+        }
+
+        long spare() {
+            return limit - reserve() - open;
+        }
     }
 
     private final Supplier<Usage> counter;
@@ -47,12 +55,17 @@ final class FileDescriptors {
         if (uncounted == 0 || (spare <= 0 && nanos.getAsLong() - countedAt > SHORTAGE_RECOUNT_NANOS)) {
             Usage usage = counter.get();
             countedAt = nanos.getAsLong();
-            reserve = Math.min(usage.limit() / RESERVE_DIVISOR, MAX_RESERVE);
-            spare = usage.limit() - reserve - usage.open();
+            reserve = usage.reserve();
+            spare = usage.spare();
             uncounted = Math.clamp(Math.max(spare / 4, reserve / 8), 1, MAX_UNCOUNTED);
         }
         uncounted--;
         return spare > 0;
+    }
+
+    /** Counts the reserved descriptors that are in use, without blocking new connections. */
+    long countShortage() {
+        return Math.max(0, -counter.get().spare());
     }
 
     /** Credits evicted connections, so that evictions stop once they have made up for the shortage. */

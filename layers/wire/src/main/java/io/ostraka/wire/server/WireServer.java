@@ -213,11 +213,7 @@ public final class WireServer implements AutoCloseable {
     private void admit(Link link) {
         slots.updateLimit();
         if (requiresAuthentication() && slots.needsEviction()) {
-            for (ServerConnection evicted : slots.evict(nanos())) {
-                log(20_000_253, "Closing an unauthenticated connection because there are too many", evicted);
-                evicted.link().close();
-                endOperations(evicted);
-            }
+            slots.evict(nanos()).forEach(this::closeEvicted);
         }
         boolean full = slots.isFull();
         if (isClosing() || (full && (parts.clusterKey().isEmpty() || !FileDescriptors.PROCESS.hasRoomForCluster()))) {
@@ -267,6 +263,12 @@ public final class WireServer implements AutoCloseable {
         }
     }
 
+    private void closeEvicted(ServerConnection evicted) {
+        log(20_000_253, "Closing an unauthenticated connection because there are too many", evicted);
+        evicted.link().close();
+        endOperations(evicted);
+    }
+
     private void reject(Link link) {
         counters.reject();
         link.close();
@@ -303,6 +305,9 @@ public final class WireServer implements AutoCloseable {
                 everySecond.forEach(Runnable::run);
                 long now = parts.clock().nanos();
                 provisional.timedOut(now).forEach(this::rejectIfProvisional);
+                if (requiresAuthentication()) {
+                    slots.evictForFileDescriptors(now).forEach(this::closeEvicted);
+                }
                 for (ServerConnection connection : connections.values()) {
                     Link link = connection.link();
                     endIfSlow(
