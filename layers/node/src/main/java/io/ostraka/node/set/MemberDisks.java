@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -108,26 +109,17 @@ public final class MemberDisks {
             operation.sleep(POLL_INTERVAL);
             return;
         }
-        List<SetConfig.Member> voters = set.config().map(SetConfig::members).orElse(List.of()).stream()
-                .filter(SetConfig.Member::votes)
-                .toList();
-        List<SetConfig.Member> others = voters.stream()
-                .filter(member -> !set.self().equals(Optional.of(member)))
-                .toList();
+        List<String> others = otherVoterHosts();
         long admitted = reserve.deletions().admittedBytes();
         poll(others, admitted);
         for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
             // A member in initial sync is configured to vote, but is not part of the majority yet.
-            List<UUID> active = activeVoters();
-            List<String> hosts = active.stream()
-                    .flatMap(id -> set.known().flatMap(known -> known.member(id)).stream())
-                    .map(SetConfig.Member::host)
-                    .toList();
+            List<UUID> active = activeVoters().map(RaftMember::id).toList();
             boolean enough = limitWrites(
                     lastReports(others).stream()
-                            .filter(report -> hosts.contains(report.probe().host()))
+                            .filter(report -> active.contains(report.probe().id()))
                             .toList(),
-                    Math.min(voters.size(), active.size()) / 2);
+                    Math.min(others.size() + 1, active.size()) / 2);
             operation.sleep(FAST_POLL_INTERVAL);
             if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_DELETION_BYTES) {
                 return;
@@ -135,36 +127,48 @@ public final class MemberDisks {
         }
     }
 
-    private List<UUID> activeVoters() {
-        return set.raft().map(RaftGroup::members).orElse(List.of()).stream()
-                .filter(RaftMember::votes)
-                .map(RaftMember::id)
-                .toList();
+    /** Includes a removed member, which keeps its vote until the new voters have finished initial sync. */
+    private List<String> otherVoterHosts() {
+        Stream<String> configured = set.config().map(SetConfig::members).orElse(List.of()).stream()
+                .filter(member -> member.votes() && !set.self().equals(Optional.of(member)))
+                .map(SetConfig.Member::host);
+        Stream<String> active = activeVoters()
+                .filter(voter -> !voter.id().equals(set.parts().self()))
+                .map(voter -> set.known()
+                        .flatMap(known -> known.member(voter.id()))
+                        .map(SetConfig.Member::host)
+                        .orElse(voter.address()));
+        return Stream.concat(configured, active).distinct().toList();
+    }
+
+    private Stream<RaftMember> activeVoters() {
+        return set.raft().map(RaftGroup::members).orElse(List.of()).stream().filter(RaftMember::votes);
     }
 
     /** Polls in parallel and waits only briefly, so that a stalled member does not delay the reports of the others. */
-    private void poll(List<SetConfig.Member> members, long admitted) {
+    private void poll(List<String> hosts, long admitted) {
         requests.values().removeIf(CompletableFuture::isDone);
         List<CompletableFuture<Void>> started = new ArrayList<>();
-        for (SetConfig.Member member : members) {
-            if (!requests.containsKey(member.host())) {
-                started.add(CompletableFuture.runAsync(() -> request(member, admitted), Thread::startVirtualThread));
-                requests.put(member.host(), started.getLast());
+        for (String host : hosts) {
+            if (!requests.containsKey(host)) {
+                started.add(CompletableFuture.runAsync(() -> request(host, admitted), Thread::startVirtualThread));
+                requests.put(host, started.getLast());
             }
         }
         var _ = operation.waitFor(
                 CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new)), FAST_POLL_INTERVAL.toNanos());
     }
 
-    private void request(SetConfig.Member member, long admitted) {
-        reports.put(
-                member.host(),
-                set.about(member, operation)
-                        .map(status -> new Report(new MemberProbe(member.host(), status), admitted)));
+    private void request(String host, long admitted) {
+        // A request for a configured member also tells an emptied process that this replica set counts on it.
+        Optional<MemberProbe> probe = set.config()
+                .flatMap(config -> config.member(host))
+                .map(member -> set.about(member, operation).map(status -> new MemberProbe(host, status)))
+                .orElseGet(() -> MemberProbe.of(set, host, operation));
+        reports.put(host, probe.map(found -> new Report(found, admitted)));
     }
 
-    private List<Report> lastReports(List<SetConfig.Member> members) {
-        List<String> hosts = members.stream().map(SetConfig.Member::host).toList();
+    private List<Report> lastReports(List<String> hosts) {
         reports.keySet().retainAll(hosts);
         // A paused member has no space left to protect, so it must not fail writes just by replying first.
         boolean complete = reports.keySet().containsAll(hosts);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.mongodb.MongoException;
 import com.mongodb.MongoServerException;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
@@ -179,6 +180,27 @@ class FullVolumeTest {
     }
 
     @Test
+    void aRemovedMemberKeepsItsReserveWhileItStillVotes() throws IOException {
+        String host = start(3000);
+        Document primary = member(0, host, 1);
+        Document removed = member(1, start(SMALL_MEGABYTES), 0);
+        Document added = member(2, start(600), 0);
+        try (MongoClient client = connect(host)) {
+            initiate(client, List.of(primary, removed));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data, 600);
+            takeSpace(volumes.getLast());
+            reconfigureDuringStalledSync(client, 2, List.of(primary, removed, added));
+            reconfigureDuringStalledSync(client, 3, List.of(primary, added));
+            assertThat(acceptsInserts(data)).isTrue();
+
+            takeSpace(volumes.get(1));
+
+            Awaiting.await(() -> !acceptsInserts(data));
+        }
+    }
+
+    @Test
     void aCheckpointDoesNotFillASeparateRaftVolume() throws IOException {
         String primary = start(3000);
         try (MongoClient client = connect(primary)) {
@@ -329,6 +351,17 @@ class FullVolumeTest {
         client.getDatabase("admin")
                 .runCommand(new Document("replSetInitiate", new Document("_id", "r").append("members", members)));
         awaitPrimary(client);
+    }
+
+    private static void reconfigureDuringStalledSync(MongoClient client, int version, List<Document> members) {
+        Document config = new Document("_id", "r").append("version", version).append("members", members);
+        Awaiting.await(() -> {
+            assertThatThrownBy(() -> client.getDatabase("admin")
+                            .withTimeout(5, TimeUnit.SECONDS)
+                            .runCommand(new Document("replSetReconfig", config)))
+                    .isInstanceOf(MongoException.class);
+            return new Admin(client).run("{hello: 1}").getInteger("setVersion") == version;
+        });
     }
 
     private static void awaitPrimary(MongoClient client) {
