@@ -63,9 +63,10 @@ final class FileDescriptors {
         return spare > 0;
     }
 
-    /** Counts the reserved descriptors that are in use, without blocking new connections. */
+    /** Counts the descriptors to free so that the process's other servers can accept connections. Does not block new ones. */
     long countShortage() {
-        return Math.max(0, -counter.get().spare());
+        Usage usage = counter.get();
+        return Math.max(0, usage.reserve() / 2 - usage.spare());
     }
 
     /** Credits evicted connections, so that evictions stop once they have made up for the shortage. */

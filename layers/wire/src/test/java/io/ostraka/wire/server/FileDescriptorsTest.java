@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 @NullMarked
 class FileDescriptorsTest {
+
     private static final int LIMIT = 65_536;
     private static final int FULL = LIMIT - 2_048;
 
@@ -15,6 +16,13 @@ class FileDescriptorsTest {
     private long nanos;
     private int counts;
     private final FileDescriptors descriptors = new FileDescriptors(this::count, () -> nanos);
+
+    @Test
+    void evictionLeavesRoomForTheOtherServersOfAProcess() {
+        open = FULL + 10;
+        open -= descriptors.countShortage();
+        assertThat(descriptors.admitConnection()).isTrue();
+    }
 
     @Test
     void reconnectingClientsShareACount() {
