@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.file.FileDescriptors;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.files.FolderCopy;
 import io.ostraka.storage.files.StoreIntegrity;
@@ -69,6 +70,7 @@ public final class Engine implements AutoCloseable {
         idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
         files = new StoreFiles(this, resources.openStores());
         resources.openStores().add(files);
+        FileDescriptors.PROCESS.addStore(this);
     }
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
@@ -214,6 +216,7 @@ public final class Engine implements AutoCloseable {
 
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
+        FileDescriptors.PROCESS.reclaimForStores();
         long reservation = files.beginCheckpoint(folder.resolveSibling("."));
         use.readLock().lock();
         try {
@@ -289,6 +292,7 @@ public final class Engine implements AutoCloseable {
     }
 
     private void flush(boolean waits) {
+        FileDescriptors.PROCESS.reclaimForStores();
         use.readLock().lock();
         try (FlushOptions flush = new FlushOptions().setWaitForFlush(waits)) {
             check();
@@ -428,6 +432,7 @@ public final class Engine implements AutoCloseable {
         resources.openStores().remove(files);
         files.unfreeze();
         flushForShutdown();
+        FileDescriptors.PROCESS.removeStore(this);
         endCompactions();
         use.writeLock().lock();
         try {

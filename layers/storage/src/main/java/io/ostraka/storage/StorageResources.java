@@ -1,6 +1,8 @@
 package io.ostraka.storage;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.ostraka.storage.files.NativeLibrary;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +20,7 @@ public final class StorageResources implements AutoCloseable {
     private static final double PROTECTED_SHARE = 0.8;
 
     private final StorageLimits limits;
+    private final int maxOpenFiles;
     private final LRUCache cache;
     private final ValueReader values = new ValueReader();
     private final WriteBufferManager writeBuffers;
@@ -27,8 +30,9 @@ public final class StorageResources implements AutoCloseable {
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
 
-    private StorageResources(StorageLimits limits, int processors) {
+    private StorageResources(StorageLimits limits, int processors, int members) {
         this.limits = limits;
+        maxOpenFiles = openFilesPerStore(members);
         // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
         int partitionBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(processors), 2, 6);
         cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
@@ -41,8 +45,24 @@ public final class StorageResources implements AutoCloseable {
     }
 
     public static StorageResources open(StorageLimits limits) {
+        return open(limits, 1);
+    }
+
+    /** Opens the resources of a process that runs several members. */
+    public static StorageResources open(StorageLimits limits, int members) {
         NativeLibrary.load();
-        return new StorageResources(limits, Runtime.getRuntime().availableProcessors());
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members);
+    }
+
+    /** Leaves three quarters of the process's file descriptors to connections. */
+    private static int openFilesPerStore(int members) {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4 / members, 32, 65_536)
+                : 4_096;
+    }
+
+    int maxOpenFiles() {
+        return maxOpenFiles;
     }
 
     public StorageLimits limits() {

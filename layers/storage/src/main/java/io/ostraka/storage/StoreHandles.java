@@ -1,9 +1,7 @@
 package io.ostraka.storage;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,20 +141,15 @@ record StoreHandles(
                 .setWriteBufferManager(resources.writeBuffers())
                 .setMaxBackgroundJobs(limits.backgroundJobs())
                 .setMaxTotalWalSize(limits.journalBytes())
-                .setMaxOpenFiles(maxOpenFiles())
+                .setMaxOpenFiles(resources.maxOpenFiles())
+                // Each partition rounds its capacity up, so a small cache must have few.
+                .setTableCacheNumshardbits(resources.maxOpenFiles() < 256 ? 1 : 6)
                 // The disk starts writing a large batch while the rest of it is still being checksummed.
                 .setWalBytesPerSync(256 << 10)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0);
-    }
-
-    /** Leaves three quarters of the process's file descriptors to connections. */
-    private static int maxOpenFiles() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, 256, 65_536)
-                : 4_096;
     }
 
     private static ColumnFamilyOptions familyOptions(

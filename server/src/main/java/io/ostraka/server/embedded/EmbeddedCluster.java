@@ -93,7 +93,8 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ? Optional.of(new PartitionedNetwork(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock))))
                 : Optional.empty();
         faults = new ClusterFaults(network, clock, this::reopen);
-        resources = StorageResources.open(StorageLimits.forCache(settings.memoryBytes()));
+        resources = StorageResources.open(
+                StorageLimits.forCache(settings.memoryBytes()), (settings.shards() + 1) * settings.members());
     }
 
     /** Starts the smallest cluster that spreads data: {@link ClusterSettings#DEFAULT}. */

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -226,12 +225,10 @@ public final class DataFolder implements AutoCloseable {
     public record Disk(long usedBytes, long totalBytes, long availableBytes) {}
 
     public Disk disk() {
-        try {
-            FileStore store = Files.getFileStore(path);
-            return new Disk(store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace(), freeBytes());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        // A FileStore would need a free file descriptor to find the mount point.
+        File directory = path.toFile();
+        long total = directory.getTotalSpace();
+        return new Disk(total - directory.getFreeSpace(), total, freeBytes());
     }
 
     public long freeBytes() {

@@ -1,5 +1,6 @@
 package io.ostraka.wire.server;
 
+import io.ostraka.core.file.FileDescriptors;
 import io.ostraka.core.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -99,6 +100,31 @@ final class ConnectionSlots {
             return List.of();
         }
         return release(busiestAddressFirst(candidatesByAddress(nowNanos)).limit(Math.min(excess, shortage)));
+    }
+
+    int size() {
+        return holders.size();
+    }
+
+    /** Frees slots for a store that needs their descriptors, and returns the connections for the caller to close. */
+    List<ServerConnection> evictAny(int count) {
+        record Ranked(ServerConnection connection, int value) {}
+        return release(holders.stream()
+                .map(connection -> new Ranked(connection, valueOf(connection)))
+                .sorted(Comparator.comparingInt(Ranked::value)
+                        .thenComparingLong(each -> -each.connection().client().connectionId()))
+                .limit(count)
+                .map(each -> new Candidate(each.connection(), 0)));
+    }
+
+    private static int valueOf(ServerConnection connection) {
+        if (connection.client().ofCluster()) {
+            return 3;
+        }
+        if (connection.lacksAuthentication()) {
+            return 0;
+        }
+        return connection.isAnswering() ? 2 : 1;
     }
 
     private Map<Optional<InetAddress>, List<Candidate>> candidatesByAddress(long nowNanos) {

@@ -2,6 +2,7 @@ package io.ostraka.wire.server;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
+import io.ostraka.core.file.FileDescriptors;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.memory.SpillSpace;
@@ -61,6 +62,7 @@ public final class WireServer implements AutoCloseable {
     private final Parts parts;
     private final NetworkCounters counters;
     private final ConnectionSlots slots;
+    private final FileDescriptors.Connections descriptors;
     private final ProvisionalConnections provisional = new ProvisionalConnections();
     private final Map<Long, ServerConnection> connections = new ConcurrentHashMap<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -82,6 +84,8 @@ public final class WireServer implements AutoCloseable {
         this.counters = new NetworkCounters(parts.limits().maxConnections());
         this.slots = new ConnectionSlots(parts.limits().maxConnections());
         this.readers = new ReaderThreads(parts.limits().platformConnections());
+        this.descriptors = new FileDescriptors.Connections(slots::size, this::closeForStores);
+        FileDescriptors.PROCESS.addServer(descriptors);
         startVital("reaper", this::reap);
     }
 
@@ -269,6 +273,18 @@ public final class WireServer implements AutoCloseable {
         endOperations(evicted);
     }
 
+    private void closeForStores(int count) {
+        LogEvent.log(
+                LOG.atWarn(),
+                20_000_970,
+                "Closing {count} connections because the store needs their file descriptors. Raise the open file limit",
+                count);
+        for (ServerConnection evicted : slots.evictAny(count)) {
+            evicted.link().close();
+            endOperations(evicted);
+        }
+    }
+
     private void reject(Link link) {
         counters.reject();
         link.close();
@@ -305,6 +321,7 @@ public final class WireServer implements AutoCloseable {
                 everySecond.forEach(Runnable::run);
                 long now = parts.clock().nanos();
                 provisional.timedOut(now).forEach(this::rejectIfProvisional);
+                FileDescriptors.PROCESS.reclaimForStores();
                 if (requiresAuthentication()) {
                     slots.evictForFileDescriptors(now).forEach(this::closeEvicted);
                 }
@@ -357,6 +374,7 @@ public final class WireServer implements AutoCloseable {
             boolean unused = closing.complete(null);
             acceptors.forEach(Acceptor::close);
         }
+        FileDescriptors.PROCESS.removeServer(descriptors);
         endRequests();
         connections.values().forEach(connection -> connection.link().close());
         parts.cursors().close();

@@ -47,13 +47,12 @@ class OpenFileLimitTest {
             }
             idle.getLast().setSoTimeout(20_000);
             assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
+            assertThat(connections(client)).isGreaterThan(FILES * 2 / 3);
 
-            new Admin(client).run("{fsync: 1}");
-            assertThat(new Admin(client)
-                            .run("{serverStatus: 1}")
-                            .get("connections", Document.class)
-                            .getInteger("current"))
-                    .isGreaterThan(FILES * 2 / 3);
+            for (int i = 0; i < 150; i++) {
+                insertAndFlush(client);
+            }
+            assertThat(connections(client)).isGreaterThan(FILES / 3);
 
             assertThat(server.output()).doesNotContain("Too many open files");
         } finally {
@@ -76,9 +75,7 @@ class OpenFileLimitTest {
                     idle.getLast().getOutputStream().write(PING);
                 }
                 for (int i = 0; i < 30; i++) {
-                    client.getDatabase("d").getCollection("c").insertOne(new Document());
-                    new Admin(client).run("{fsync: 1, lock: true}");
-                    new Admin(client).run("{fsyncUnlock: 1}");
+                    insertAndFlush(client);
                     awaitFreeDescriptors(client);
                 }
             }
@@ -88,6 +85,19 @@ class OpenFileLimitTest {
                 socket.close();
             }
         }
+    }
+
+    private static int connections(MongoClient client) {
+        return new Admin(client)
+                .run("{serverStatus: 1}")
+                .get("connections", Document.class)
+                .getInteger("current");
+    }
+
+    private static void insertAndFlush(MongoClient client) {
+        client.getDatabase("d").getCollection("c").insertOne(new Document());
+        new Admin(client).run("{fsync: 1, lock: true}");
+        new Admin(client).run("{fsyncUnlock: 1}");
     }
 
     private static void awaitFreeDescriptors(MongoClient client) {

@@ -1,4 +1,4 @@
-package io.ostraka.wire.server;
+package io.ostraka.core.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +57,22 @@ class FileDescriptorsTest {
         assertThat(descriptors.admitConnection()).isFalse();
         descriptors.creditEvicted(600);
         assertThat(descriptors.admitConnection()).isTrue();
+    }
+
+    @Test
+    void storesReclaimTheReserveOnceFromServersWithManyConnections() {
+        int[] closed = new int[2];
+        descriptors.addServer(new FileDescriptors.Connections(() -> 60_000, count -> closed[0] += count));
+        descriptors.addServer(new FileDescriptors.Connections(() -> 100, count -> closed[1] += count));
+        descriptors.addStore(this);
+        open = FULL + 1_000;
+        descriptors.reclaimForStores();
+        assertThat(closed).containsExactly(0, 0);
+
+        open = FULL + 1_100;
+        descriptors.reclaimForStores();
+        descriptors.reclaimForStores();
+        assertThat(closed).containsExactly(1_100, 0);
     }
 
     private FileDescriptors.Usage count() {
