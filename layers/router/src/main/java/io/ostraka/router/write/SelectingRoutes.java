@@ -20,6 +20,7 @@ import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -55,9 +56,9 @@ final class SelectingRoutes {
         if (!statement.multi() || !IndexedMultiWrite.isNeeded(statement.raw(), routing, operation)) {
             return route;
         }
-        return new Route.Indexed(
-                route instanceof Route.Many many ? many.shards() : Set.of(((Route.One) route).shard()),
-                statement.raw());
+        return route instanceof Route.Many many
+                ? new Route.Indexed(many.shards(), many.statement())
+                : new Route.Indexed(Set.of(((Route.One) route).shard()), statement.raw());
     }
 
     private Route select(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
@@ -74,6 +75,8 @@ final class SelectingRoutes {
             return new Route.One(owner.get(), statement.raw());
         }
         Target target = broadcasts.target(routing, filter, statement.collation(), operation);
+        Picker.Query query = new Picker.Query(
+                statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
         Optional<ShardId> fresh = upsert.isPresent() && statement.multi()
                 ? Optional.of(upsert.get().get().owner(table))
                 : Optional.empty();
@@ -83,7 +86,9 @@ final class SelectingRoutes {
             if (Targeter.ofValidText(routing, filter, statement.collation())
                     .shards()
                     .equals(Set.of(fresh.get()))) {
-                return new Route.One(fresh.get(), statement.raw());
+                return matchesElsewhere(routing, target, fresh.get(), query, index)
+                        ? new Route.Many(target.shards(), narrowed(statement, statement.filter()))
+                        : new Route.One(fresh.get(), statement.raw());
             }
             throw SHARD_KEY_NOT_FOUND.because(
                     "An upsert with multi: true must specify the full shard key %s in its filter", table.key());
@@ -97,8 +102,7 @@ final class SelectingRoutes {
                             .forWrite(target.shards(), filter, statement.collation(), Optional.empty()),
                     statement.raw());
         }
-        Picker.Query query = new Picker.Query(
-                statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
+
         Picker.Pick pick = picker.pick(
                 routing, target.shards(), upsert.map(made -> () -> made.get().owner(table)), query, index, operation);
         Optional<Picker.Found> found = pick.found();
@@ -111,7 +115,16 @@ final class SelectingRoutes {
                 .orElseGet(Route.Nothing::new);
     }
 
-    /** The statement for one document: it makes none, and its filter matches that one only. */
+    private boolean matchesElsewhere(Routing routing, Target target, ShardId owner, Picker.Query query, int index) {
+        Set<ShardId> others = new TreeSet<>(target.shards());
+        others.remove(owner);
+        return !others.isEmpty()
+                && picker.pick(routing, others, Optional.empty(), query, index, operation)
+                        .found()
+                        .isPresent();
+    }
+
+    /** Returns a statement with the given filter, and without its upsert and sort options. */
     private static RawDocument narrowed(FilteredStatement statement, RawDocument filter) {
         RawBuilder narrowed = new RawBuilder(statement.raw().size() + filter.size()).put("q", filter);
         RawCursor field = statement.raw().cursor();

@@ -196,6 +196,17 @@ class StoredDataTest {
             assertThatThrownBy(() -> collection.updateMany(Filters.lt("k", "я"), update, upsert))
                     .hasMessageContaining("full shard key");
             assertThat(collection.find().map(each -> each.getInteger("n"))).containsExactly(2);
+
+            collection.withDocumentClass(RawBsonDocument.class).insertMany(invalidKeys());
+            assertThat(collection
+                            .updateMany(Filters.lt("k", "ж"), update, upsert)
+                            .getModifiedCount())
+                    .isEqualTo(21);
+            collection.deleteOne(Filters.eq("k", "да"));
+            assertThat(collection
+                            .updateMany(Filters.lt("k", "ж"), update, upsert)
+                            .getUpsertedId())
+                    .isNull();
         }
     }
 
