@@ -1,6 +1,8 @@
 package io.ostraka.server.process;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -13,6 +15,7 @@ import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.ShardIdentity;
+import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,6 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -41,7 +45,7 @@ final class BindingCheck {
     /** A member only advances through these states. */
     private enum State {
         UNCHECKED,
-        /** The config servers have not replied, and the member serves its cluster meanwhile. */
+        /** The config servers have not replied, and the member serves the requests that name no other ID. */
         UNCONFIRMED,
         REPLACED,
         ACCEPTED
@@ -72,10 +76,28 @@ final class BindingCheck {
     /** Throws the error of a detached replica set unless the check {@link #passes}. */
     void enforce() {
         if (!passes()) {
-            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
-                    .because("%s", replacedMessage())
-                    .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
+            throw replacedError();
         }
+    }
+
+    /** Checks a request of the cluster. Until the config servers reply, a router's copy of the binding decides. */
+    void enforce(RawDocument request) {
+        enforce();
+        RawCursor protocol = state.get() == State.ACCEPTED ? null : request.find("$ostraka");
+        if (protocol != null
+                && protocol.document().get(ClusterProtocol.REPLICA_SET_ID) instanceof BsonObjectId bound
+                && set.config()
+                        .flatMap(SetConfig::setId)
+                        .filter(mine -> !mine.equals(bound.getValue()))
+                        .isPresent()) {
+            throw replacedError();
+        }
+    }
+
+    private CommandException replacedError() {
+        return ErrorCode.NOT_PRIMARY_OR_SECONDARY
+                .because("%s", replacedMessage())
+                .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
     }
 
     /** Keeps a request that waited for the config servers from overtaking the background check. */

@@ -90,7 +90,7 @@ final class ClusterFence {
     private void check(String command, Operation operation) {
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
-            binding.ifPresent(BindingCheck::enforce);
+            binding.ifPresent(check -> check.enforce(operation.request()));
         }
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()

@@ -100,8 +100,11 @@ public final class Shards {
                 ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
                 String host = row.asDocument().getString("host").getValue();
                 ReplicaSetClient old = known.get(id);
-                boolean same = old != null && old.connectionString().equals(host);
-                now.put(id, same ? old : new ReplicaSetClient(client, host));
+                Optional<BsonValue> bound = Optional.ofNullable(row.asDocument().get("replicaSetId"));
+                boolean same = old != null
+                        && old.connectionString().equals(host)
+                        && old.replicaSetId().equals(bound);
+                now.put(id, same ? old : new ReplicaSetClient(client.boundTo(bound), host));
             }
             known = java.util.Collections.unmodifiableMap(now);
             topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 
 /**
  * Sends commands to other processes of the cluster. Any number of requests wait at once on few connections, which are
@@ -76,6 +77,7 @@ public final class ClusterClient implements AutoCloseable {
     private final Map<String, Peer> peers;
     private final AtomicBoolean closed;
     private final String replicaSet;
+    private final Optional<BsonValue> replicaSetId;
 
     public ClusterClient(Parts parts) {
         this.parts = parts;
@@ -84,20 +86,31 @@ public final class ClusterClient implements AutoCloseable {
         peers = new ConcurrentHashMap<>();
         closed = new AtomicBoolean();
         replicaSet = "";
+        replicaSetId = Optional.empty();
     }
 
-    private ClusterClient(ClusterClient shared, String replicaSet) {
+    private ClusterClient(ClusterClient shared, String replicaSet, Optional<BsonValue> replicaSetId) {
         parts = shared.parts;
         readers = shared.readers;
         waits = shared.waits;
         peers = shared.peers;
         closed = shared.closed;
         this.replicaSet = replicaSet;
+        this.replicaSetId = replicaSetId;
     }
 
     /** Returns a client on the same connections, whose requests a member of any other replica set rejects. An earlier restriction stays. */
     public ClusterClient restrictedTo(String name) {
-        return replicaSet.isEmpty() ? new ClusterClient(this, name) : this;
+        return replicaSet.isEmpty() ? new ClusterClient(this, name, replicaSetId) : this;
+    }
+
+    /** Returns a client on the same connections, whose requests carry {@link ClusterProtocol#REPLICA_SET_ID}. */
+    public ClusterClient boundTo(Optional<BsonValue> id) {
+        return new ClusterClient(this, replicaSet, id);
+    }
+
+    public Optional<BsonValue> replicaSetId() {
+        return replicaSetId;
     }
 
     /**
@@ -314,6 +327,7 @@ public final class ClusterClient implements AutoCloseable {
         envelope.accept(all);
         if (!replicaSet.isEmpty()) {
             all.put(ClusterProtocol.REPLICA_SET, replicaSet);
+            replicaSetId.ifPresent(id -> all.put(ClusterProtocol.REPLICA_SET_ID, id));
         }
         if (user.digest().isPresent()) {
             all.put("user", user.name()).put("db", user.database()).close().putArray(User.ROLES_FIELD, user.roles());

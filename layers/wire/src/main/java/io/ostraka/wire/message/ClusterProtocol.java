@@ -44,6 +44,9 @@ public final class ClusterProtocol {
     /** The field in {@code $ostraka} that names the replica set for which a request is meant. Earlier releases ignore it. */
     public static final String REPLICA_SET = "set";
 
+    /** The replica set ID to which a router knows the shard to be bound, beside {@link #REPLICA_SET}. */
+    public static final String REPLICA_SET_ID = "setId";
+
     /** The envelope field with which a shard rejects a write that a router admitted before a write block. */
     public static final String ADMITTED_AT = "admitted";
 

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,10 @@ public final class ReplicaSetClient {
 
     public String connectionString() {
         return connectionString;
+    }
+
+    public Optional<BsonValue> replicaSetId() {
+        return client.replicaSetId();
     }
 
     public String name() {

@@ -113,6 +113,9 @@ class PartialRestoreTest {
                 MongoClient client =
                         MongoClients.create("mongodb://" + router.address() + "/?retryReads=false&retryWrites=false")) {
             var collection = client.getDatabase("d").getCollection("c");
+
+            var sharded = client.getDatabase("d").getCollection("sharded");
+            sharded.insertOne(new Document());
             collection.insertOne(new Document());
             members.remove("shard0").close();
             if (configStartsLater) {
@@ -120,6 +123,8 @@ class PartialRestoreTest {
             }
             start("shard0", "original");
             if (configStartsLater) {
+                assertThatThrownBy(() -> sharded.insertOne(new Document()))
+                        .hasMessageContaining("another replica set ID");
                 start("config", "restored-config");
             }
             assertThatThrownBy(collection::countDocuments).hasMessageContaining("another replica set ID");
@@ -213,6 +218,7 @@ class PartialRestoreTest {
         try (EmbeddedCluster original = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(shards));
                 MongoClient client = MongoClients.create(original.connectionString())) {
             client.getDatabase("d").getCollection("c").insertOne(new Document());
+            new Admin(client).run("{shardCollection: 'd.sharded', key: {_id: 1}}");
             ToolRun.succeeds("backup", "--uri", original.connectionString(), "--to", directory.resolve("archive"));
         }
     }
