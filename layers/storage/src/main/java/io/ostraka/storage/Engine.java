@@ -217,7 +217,7 @@ public final class Engine implements AutoCloseable {
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
         FileDescriptors.PROCESS.reclaimForStores();
-        long reservation = files.beginCheckpoint(folder.resolveSibling("."));
+        long reservation = files.checkpointSpace().reserve(folder.resolveSibling("."));
         use.readLock().lock();
         try {
             check();
@@ -227,7 +227,7 @@ public final class Engine implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StorageFailure("Cannot create a checkpoint", e);
         } finally {
-            files.endCheckpoint(reservation);
+            files.checkpointSpace().release(reservation);
             use.readLock().unlock();
         }
     }

@@ -2,10 +2,8 @@ package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.directory.DataFolder;
-import io.ostraka.storage.files.CheckpointCopies;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
@@ -29,23 +27,19 @@ public final class StoreFiles {
     static final long MIN_FREE_BYTES = 16 << 20;
 
     /** Makes the primary reject writes before secondaries with equal disks pause, which would also block drops. */
-    private static final long MIN_HEADROOM_BYTES = 128 << 20;
+    static final long MIN_HEADROOM_BYTES = 128 << 20;
 
     /** Left free for the journal and the manifest while a range is compacted. */
     private static final long MARGIN_BYTES = 4 << 20;
 
-    /** Covers the writes between an advance check and its checkpoint, when the caller can no longer roll back. */
-    private static final long CHECKPOINT_PREPARATION_BYTES = 64 << 20;
-
     private final Engine engine;
+    private final CheckpointSpace checkpointSpace;
 
     /** The open stores of this process. The members of an embedded cluster share one disk. */
     private final Set<StoreFiles> stores;
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
-    private final CheckpointCopies copies = new CheckpointCopies();
-    private final ReentrantLock reservingCopy = new ReentrantLock();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final Object recording = new Object();
@@ -59,6 +53,11 @@ public final class StoreFiles {
     StoreFiles(Engine engine, Set<StoreFiles> stores) {
         this.stores = stores;
         this.engine = engine;
+        checkpointSpace = new CheckpointSpace(engine, this);
+    }
+
+    public CheckpointSpace checkpointSpace() {
+        return checkpointSpace;
     }
 
     public Path directory() {
@@ -235,7 +234,11 @@ public final class StoreFiles {
 
     /** Returns the free disk space less the unflushed writes. Takes no lock. */
     public long freeAfterFlush() {
-        return freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
+        return freeBytes() - unflushedBytes();
+    }
+
+    long unflushedBytes() {
+        return Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
     }
 
     /** Returns the disk space that a secondary can fill before it pauses replication. Takes no lock. */
@@ -275,74 +278,11 @@ public final class StoreFiles {
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }
 
-    /** Throws OutOfDiskSpace unless a checkpoint fits in a directory. On another volume, it copies the tables instead of linking them. */
-    public void checkRoomForCheckpoint(Path target) {
-        checkRoomForCheckpoint(target, 0);
-    }
-
-    /** Throws OutOfDiskSpace unless a checkpoint fits beside the running ones, once the caller has deleted {@code freedBytes}. */
-    public void checkRoomForCheckpoint(Path target, long freedBytes) {
-        checkRoomToCopy(target, CHECKPOINT_PREPARATION_BYTES - freedBytes);
-    }
-
-    private void checkRoomToCopy(Path target, long extraBytes) {
-        long needed = checkpointBytes() + copies.remainingBytes() + MIN_HEADROOM_BYTES + extraBytes;
-        if (target.toFile().getUsableSpace() < needed && onDifferentVolumes(target, directory())) {
-            throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "A checkpoint needs %d free bytes in %s, because db/ is on another volume. Keep the data directory on one volume, or enlarge that one.",
-                    needed, target);
-        }
-    }
-
-    private long checkpointBytes() {
-        return engine.property("live-sst-files-size") + flushBytes();
-    }
-
-    /** Reserves space for a checkpoint in a directory, or throws OutOfDiskSpace. Pass the result to {@link #endCheckpoint}. */
-    long beginCheckpoint(Path target) {
-        checkNotFrozen("create a checkpoint");
-        if (!onDifferentVolumes(target, directory())) {
-            return 0;
-        }
-        reservingCopy.lock();
-        try {
-            checkRoomToCopy(target, 0);
-            return copies.begin(target, checkpointBytes());
-        } finally {
-            reservingCopy.unlock();
-        }
-    }
-
-    void endCheckpoint(long reservation) {
-        copies.end(reservation);
-    }
-
-    /** Whether the tables in a directory fit beside the store. From another volume, they are copied instead of linked. Takes no lock. */
-    public boolean hasRoomToInstall(Path tables) throws IOException {
-        Path target = directory().resolveSibling(".");
-        return !onDifferentVolumes(tables, target)
-                || target.toFile().getUsableSpace()
-                                - MIN_FREE_BYTES
-                                - Math.min(
-                                        writtenSinceFlush.get(), engine.limits().writeBufferBytes())
-                        >= Directories.list(tables, ".*").stream()
-                                .mapToLong(file -> file.toFile().length())
-                                .sum();
-    }
-
-    private static boolean onDifferentVolumes(Path first, Path second) {
-        try {
-            return !Files.getFileStore(first).equals(Files.getFileStore(second));
-        } catch (IOException unknown) {
-            return false; // Some containers hide their mount points.
-        }
-    }
-
     /** Returns the disk space below which a primary must reject writes that add data. */
     public long workingBytes() {
         // Each other store keeps writing until it next samples the free space.
         return processFlushBytes()
-                + copies.reservedBytes(this::freeBytes)
+                + checkpointSpace.reservedBytes()
                 + (stores.size() - 1) * MARGIN_BYTES
                 + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
     }

@@ -290,7 +290,7 @@ public final class StateMachine implements ReplicatedState {
 
     @Override
     public boolean hasRoomToRestore(Path directory) throws IOException {
-        return engine.files().hasRoomToInstall(directory);
+        return engine.files().checkpointSpace().hasRoomToInstall(directory);
     }
 
     @Override

@@ -5,8 +5,6 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -19,16 +17,11 @@ import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.crud.Inserter;
-import io.ostraka.node.crud.MetadataSorter;
 import io.ostraka.node.disk.DiskMaintenance;
 import io.ostraka.node.disk.FsyncLock;
 import io.ostraka.node.disk.Scrubber;
-import io.ostraka.node.expiry.OplogTruncator;
-import io.ostraka.node.expiry.SessionExpiry;
-import io.ostraka.node.expiry.TtlMonitor;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.local.Oplog;
@@ -39,8 +32,6 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.LeaderTasks;
-import io.ostraka.node.set.MemberDisks;
-import io.ostraka.node.set.PriorityTakeover;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
@@ -58,14 +49,12 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.SpillFolder;
 import io.ostraka.storage.directory.Stamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -75,17 +64,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One open member of a replica set. Safe for many threads. */
 public final class Member implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
     private static final String LOCAL = "local";
     private static final String MARK = "ostraka.applied";
     private static final String LOCAL_MARK = "ostraka.applied-local";
-    private static final long FOLLOWS_AGAIN_NANOS = 1_000_000_000;
 
     /** How long one waits while another one's entry that changes nothing is replicated. */
     private static final long NOOP_WAIT_NANOS = 30_000_000_000L;
@@ -207,25 +192,7 @@ public final class Member implements AutoCloseable {
         views.show(new Oplog(() -> oplogBounds.get().bytes()));
         views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         tasks = new LeaderTasks(settings.setName(), set.group(), settings.clock());
-        tasks.add(tasks.supervised("index-builds", leadership -> indexes().resume(during(leadership))));
-        tasks.add(tasks.supervised("oplog-trim", leadership -> trimOplog(during(leadership))));
-        tasks.add(tasks.supervised(
-                "document-expiry",
-                leadership -> new TtlMonitor(
-                                parts, editor(), () -> context(() -> {}), parameters.expiry(), during(leadership))
-                        .run()));
-        tasks.add(tasks.supervised(
-                "out-clean-up", leadership -> new TemporaryCollectionCleaner(parts, during(leadership)).run()));
-        tasks.add(tasks.supervised("member-disks", leadership -> MemberDisks.watch(set, during(leadership))));
-        tasks.add(tasks.supervised(
-                "time-series-metadata",
-                leadership -> new MetadataSorter(
-                                parts, editor(new Bypass(true, true)), () -> context(() -> {}), during(leadership))
-                        .run()));
-        tasks.add(tasks.supervised("set-follows", leadership -> followConfig(during(leadership))));
-        tasks.add(tasks.supervised(
-                "session-records",
-                leadership -> new SessionExpiry(parts, SessionExpiry.Limits.DEFAULT, during(leadership)).run()));
+        new PrimaryTasks(this).register(() -> oplogNeededFrom.getAsLong());
     }
 
     private List<RawDocument> shownConfig() {
@@ -239,42 +206,6 @@ public final class Member implements AutoCloseable {
         leadership.whenOver(() -> operation.kill(INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                 "The operation was interrupted because the primary stepped down")));
         return operation;
-    }
-
-    private void trimOplog(Operation untilOver) {
-        new OplogTruncator(parts, oplogBounds, () -> oplogNeededFrom.getAsLong(), untilOver).run();
-    }
-
-    /** Brings the group to its configuration, again and again: a change may have found a member that was away. */
-    private void followConfig(Operation untilOver) {
-        try {
-            followConfigAndPriorities(untilOver);
-        } catch (StorageFailure e) {
-            // This task hands over from a damaged primary. If it cannot, only stopping allows an election.
-            throw e.isDamage() && !set.group().isAlone() ? engine.fail("Cannot read the replica set's state", e) : e;
-        }
-    }
-
-    private void followConfigAndPriorities(Operation untilOver) {
-        PriorityTakeover takeover = new PriorityTakeover(set);
-        while (true) {
-            try {
-                set.changes().followAgain(untilOver);
-            } catch (CommandException e) {
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_004,
-                        "Reconfiguration of replica set {replicaSet} is incomplete: {reason}",
-                        settings.setName(),
-                        e.getMessage());
-            }
-            try {
-                untilOver.sleep(Duration.ofNanos(FOLLOWS_AGAIN_NANOS));
-                takeover.poll(untilOver);
-            } catch (CommandException over) {
-                return;
-            }
-        }
     }
 
     /**

@@ -279,7 +279,7 @@ final class ForcedReconfiguration {
         }
         set.parts().engine().files().checkNotFrozen("force a configuration");
         Path directory = set.parts().folder();
-        set.parts().engine().files().checkRoomForCheckpoint(directory, RaftFolder.bytes(directory));
+        set.parts().engine().files().checkpointSpace().checkRoom(directory, RaftFolder.bytes(directory));
         set.checkRecovery(operation);
         BsonDocument reply = new BsonDocument();
         set.changes().change(() -> reply.putAll(replaceGroup(next)));

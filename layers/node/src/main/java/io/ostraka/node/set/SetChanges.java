@@ -379,7 +379,8 @@ public final class SetChanges {
         set.parts()
                 .engine()
                 .files()
-                .checkRoomForCheckpoint(Files.exists(log) ? log : set.parts().folder());
+                .checkpointSpace()
+                .checkRoom(Files.exists(log) ? log : set.parts().folder());
     }
 
     void grow(long minTerm, Operation operation) {
