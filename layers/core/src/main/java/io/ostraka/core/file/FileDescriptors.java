@@ -5,16 +5,17 @@ import io.ostraka.core.time.Clock;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Keeps incoming connections from taking the last file descriptors, because a store stops if it cannot create a file. Thread-safe. */
@@ -46,8 +47,16 @@ public final class FileDescriptors {
         static final Usage UNLIMITED = new Usage(0, Integer.MAX_VALUE);
     }
 
-    /** The connections of one server. {@code close} closes the given number of them, the least valuable first. */
-    public record Connections(IntSupplier count, IntConsumer close) {}
+    /** The kinds of connection, in the order in which they are closed. */
+    public enum ConnectionKind {
+        UNAUTHENTICATED,
+        IDLE,
+        BUSY,
+        CLUSTER
+    }
+
+    /** The connections of one server. {@code close} closes up to the given number of one kind, and returns how many. */
+    public record Connections(IntSupplier count, ToIntBiFunction<ConnectionKind, Integer> close) {}
 
     private final Supplier<Usage> counter;
     private final LongSupplier nanos;
@@ -105,14 +114,22 @@ public final class FileDescriptors {
         }
     }
 
-    /** Each server closes a share in proportion to its connections above {@code kept}. */
+    /** Closes one kind on all servers before the next, so that a router's idle clients go before its links to shards. */
     private void closeConnections(long wanted, long kept) {
-        Map<Connections, Long> excess = new HashMap<>();
-        servers.forEach(server -> excess.put(server, server.count().getAsInt() - kept));
-        excess.values().removeIf(count -> count <= 0);
-        long total = excess.values().stream().mapToLong(Long::longValue).sum();
-        excess.forEach((server, count) ->
-                server.close().accept((int) Math.min(count, Math.ceilDiv(wanted * count, total))));
+        List<Connections> largestFirst = servers.stream()
+                .map(server -> Map.entry(server, server.count().getAsInt()))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
+        long remaining = wanted;
+        for (ConnectionKind kind : ConnectionKind.values()) {
+            for (Connections server : largestFirst) {
+                int count = (int) Math.min(remaining, server.count().getAsInt() - kept);
+                if (count > 0) {
+                    remaining -= server.close().applyAsInt(kind, count);
+                }
+            }
+        }
     }
 
     private long reserve(Usage usage) {

@@ -2,7 +2,9 @@ package io.ostraka.core.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.file.FileDescriptors.ConnectionKind;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -61,18 +63,39 @@ class FileDescriptorsTest {
 
     @Test
     void storesReclaimTheReserveOnceFromServersWithManyConnections() {
-        int[] closed = new int[2];
-        descriptors.addServer(new FileDescriptors.Connections(() -> 60_000, count -> closed[0] += count));
-        descriptors.addServer(new FileDescriptors.Connections(() -> 100, count -> closed[1] += count));
+        AtomicInteger large = addServer(ConnectionKind.BUSY, 60_000);
+        AtomicInteger small = addServer(ConnectionKind.IDLE, 100);
         descriptors.addStore(this);
         open = FULL + 1_000;
         descriptors.reclaimForStores();
-        assertThat(closed).containsExactly(0, 0);
+        assertThat(large).hasValue(60_000);
 
         open = FULL + 1_100;
         descriptors.reclaimForStores();
         descriptors.reclaimForStores();
-        assertThat(closed).containsExactly(1_100, 0);
+        assertThat(large).hasValue(58_900);
+        assertThat(small).hasValue(100);
+    }
+
+    @Test
+    void idleClientsCloseBeforeTheClusterConnectionsOfAnotherServer() {
+        AtomicInteger shard = addServer(ConnectionKind.CLUSTER, 40_000);
+        AtomicInteger router = addServer(ConnectionKind.IDLE, 20_000);
+        descriptors.addStore(this);
+        open = FULL + 1_100;
+        descriptors.reclaimForStores();
+        assertThat(shard).hasValue(40_000);
+        assertThat(router).hasValue(18_900);
+    }
+
+    private AtomicInteger addServer(ConnectionKind held, int connections) {
+        AtomicInteger remaining = new AtomicInteger(connections);
+        descriptors.addServer(new FileDescriptors.Connections(remaining::get, (kind, count) -> {
+            int closed = kind == held ? count : 0;
+            remaining.addAndGet(-closed);
+            return closed;
+        }));
+        return remaining;
     }
 
     private FileDescriptors.Usage count() {

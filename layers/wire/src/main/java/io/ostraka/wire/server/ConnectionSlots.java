@@ -1,6 +1,7 @@
 package io.ostraka.wire.server;
 
 import io.ostraka.core.file.FileDescriptors;
+import io.ostraka.core.file.FileDescriptors.ConnectionKind;
 import io.ostraka.core.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -107,24 +108,23 @@ final class ConnectionSlots {
     }
 
     /** Frees slots for a store that needs their descriptors, and returns the connections for the caller to close. */
-    List<ServerConnection> evictAny(int count) {
-        record Ranked(ServerConnection connection, int value) {}
+    List<ServerConnection> evictNewest(ConnectionKind kind, int count) {
         return release(holders.stream()
-                .map(connection -> new Ranked(connection, valueOf(connection)))
-                .sorted(Comparator.comparingInt(Ranked::value)
-                        .thenComparingLong(each -> -each.connection().client().connectionId()))
+                .filter(connection -> kindOf(connection) == kind)
+                .sorted(Comparator.comparingLong(
+                        connection -> -connection.client().connectionId()))
                 .limit(count)
-                .map(each -> new Candidate(each.connection(), 0)));
+                .map(connection -> new Candidate(connection, 0)));
     }
 
-    private static int valueOf(ServerConnection connection) {
+    private static ConnectionKind kindOf(ServerConnection connection) {
         if (connection.client().ofCluster()) {
-            return 3;
+            return ConnectionKind.CLUSTER;
         }
         if (connection.lacksAuthentication()) {
-            return 0;
+            return ConnectionKind.UNAUTHENTICATED;
         }
-        return connection.isAnswering() ? 2 : 1;
+        return connection.isAnswering() ? ConnectionKind.BUSY : ConnectionKind.IDLE;
     }
 
     private Map<Optional<InetAddress>, List<Candidate>> candidatesByAddress(long nowNanos) {

@@ -273,16 +273,20 @@ public final class WireServer implements AutoCloseable {
         endOperations(evicted);
     }
 
-    private void closeForStores(int count) {
-        LogEvent.log(
-                LOG.atWarn(),
-                20_000_970,
-                "Closing {count} connections because the store needs their file descriptors. Raise the open file limit",
-                count);
-        for (ServerConnection evicted : slots.evictAny(count)) {
-            evicted.link().close();
-            endOperations(evicted);
+    private int closeForStores(FileDescriptors.ConnectionKind kind, int count) {
+        List<ServerConnection> evicted = slots.evictNewest(kind, count);
+        if (!evicted.isEmpty()) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_970,
+                    "Closing {count} connections because the store needs their file descriptors. Raise the open file limit",
+                    evicted.size());
         }
+        for (ServerConnection connection : evicted) {
+            connection.link().close();
+            endOperations(connection);
+        }
+        return evicted.size();
     }
 
     private void reject(Link link) {
