@@ -94,7 +94,8 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         }
         Target target = Targeter.of(routing, filter, request.collation());
         backoff.beforePick(filter);
-        Picker.Query query = new Picker.Query(request.query(), filter, request.sort(), request.collation());
+        Picker.Query query =
+                new Picker.Query(request.query(), filter, request.sort(), request.collation(), request.hint());
         Picker.Pick pick = picker.pick(
                 routing,
                 target.shards(),

@@ -46,6 +46,10 @@ final class BatchResult {
         matched += count;
     }
 
+    long matched() {
+        return matched;
+    }
+
     boolean hasErrors() {
         return !errors.isEmpty();
     }

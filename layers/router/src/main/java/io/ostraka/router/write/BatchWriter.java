@@ -44,6 +44,9 @@ public final class BatchWriter {
     private final Operation operation;
     private final BatchResult result;
     private final TreeSet<Integer> pending = new TreeSet<>();
+    /** The statements of a {@link Route.UpdateOrUpsert} whose update has matched nothing. */
+    private final Set<Integer> unmatched = new HashSet<>();
+
     private Routing routing;
     private CommandException stale;
     private int staleInARow;
@@ -198,12 +201,7 @@ public final class BatchWriter {
                 }
                 send(List.of(run));
             }
-            case Route.Picked picked -> sendPicked(first, picked);
-            case Route.Many many -> sendToMany(first, many);
-            case Route.Indexed indexed -> sendIndexed(first, indexed);
-            case Route.Nothing nothing -> skipUnmatched(first);
-            case Route.Again again -> stale = again.stale();
-            case Route.Refused refused -> fail(first, refused.error());
+            case Route other -> sendAlone(first, other);
         }
     }
 
@@ -216,12 +214,7 @@ public final class BatchWriter {
                 case Route.One one ->
                     // What does not fit goes in the next round.
                     batches.computeIfAbsent(one.shard(), ShardBatch::new).add(index, one.statement());
-                case Route.Picked picked -> sendPicked(index, picked);
-                case Route.Many many -> sendToMany(index, many);
-                case Route.Indexed indexed -> sendIndexed(index, indexed);
-                case Route.Nothing nothing -> skipUnmatched(index);
-                case Route.Again again -> stale = again.stale();
-                case Route.Refused refused -> fail(index, refused.error());
+                case Route other -> sendAlone(index, other);
             }
             if (hasAborted()) {
                 break;
@@ -235,6 +228,28 @@ public final class BatchWriter {
         }
     }
 
+    private void sendAlone(int index, Route route) {
+        switch (route) {
+            case Route.One _ -> throw new IllegalArgumentException("Statements for one shard are sent in batches");
+            case Route.Picked picked -> sendPicked(index, picked);
+            case Route.Many many -> sendToMany(index, many);
+            case Route.Indexed indexed -> sendIndexed(index, indexed);
+            case Route.UpdateOrUpsert both -> updateBeforeUpsert(index, both.update());
+            case Route.Nothing _ -> skipUnmatched(index);
+            case Route.Again again -> stale = again.stale();
+            case Route.Refused refused -> fail(index, refused.error());
+        }
+    }
+
+    private void updateBeforeUpsert(int index, Route update) {
+        long matched = result.matched();
+        sendAlone(index, update);
+        if (!pending.contains(index) && !result.hasError(index) && result.matched() == matched) {
+            unmatched.add(index);
+            pending.add(index);
+        }
+    }
+
     private void skipUnmatched(int index) {
         operation.writes().markDependsOnOtherShards();
         pending.remove(index);
@@ -242,7 +257,8 @@ public final class BatchWriter {
 
     private Route route(int index) {
         try {
-            return statements.route(index, routing);
+            Route route = statements.route(index, routing);
+            return route instanceof Route.UpdateOrUpsert both && unmatched.contains(index) ? both.upsert() : route;
         } catch (CommandException wrong) {
             CommandException error = confirmKeyError(wrong);
             return StaleRetry.isStale(error) ? new Route.Again(error) : new Route.Refused(error);

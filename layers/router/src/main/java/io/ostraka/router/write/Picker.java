@@ -29,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 
 /** Finds, by a read on all shards concerned, the one document that a write of one document will touch. */
 public final class Picker {
@@ -60,7 +61,16 @@ public final class Picker {
      * @param parsed the same
      * @param sort which is first; empty for the nearest where the filter asks for it, else for any
      */
-    public record Query(RawDocument filter, Filter parsed, RawDocument sort, Optional<RawDocument> collation) {}
+    public record Query(
+            RawDocument filter,
+            Filter parsed,
+            RawDocument sort,
+            Optional<RawDocument> collation,
+            Optional<BsonValue> hint) {
+        Query withoutHint() {
+            return new Query(filter, parsed, sort, collation, Optional.empty());
+        }
+    }
 
     private final ClusterServices services;
 
@@ -90,6 +100,34 @@ public final class Picker {
      * @throws io.ostraka.core.error.CommandException StaleConfig if the routing table is outdated
      */
     public Pick pick(
+            Routing routing,
+            Set<ShardId> targets,
+            Optional<Supplier<ShardId>> upsertShard,
+            Query query,
+            int place,
+            Operation operation) {
+        // The hint applies only if necessary, because shards without a match need not have the index.
+        Pick pick = pickOnce(routing, targets, upsertShard, query.withoutHint(), place, operation);
+        return pick.found.isPresent() && isHiddenByHint(routing, pick.found.get(), query, operation)
+                ? pickOnce(routing, targets, upsertShard, query, place, operation)
+                : pick;
+    }
+
+    /** Whether the write would miss a document because it hints a sparse or partial index. */
+    private boolean isHiddenByHint(Routing routing, Found found, Query query, Operation operation) {
+        if (query.hint.isEmpty() || found.document.isEmpty()) {
+            return false;
+        }
+        Query narrowed =
+                new Query(found.filter(query.filter), query.parsed, RawDocument.EMPTY, query.collation, query.hint);
+        ShardRequest find =
+                new ShardRequest(found.shard, find(routing, found.shard, narrowed, false, operation), Map.of(), true);
+        List<ShardRequest> requests = List.of(operation.isInTransaction() ? find : ReadForWrite.of(find));
+        List<ShardAnswer> answers = services.gather().ask(routing.namespace().database(), requests, operation);
+        return first(answers, Optional.empty()).isEmpty();
+    }
+
+    private Pick pickOnce(
             Routing routing,
             Set<ShardId> targets,
             Optional<Supplier<ShardId>> upsertShard,
@@ -181,6 +219,7 @@ public final class Picker {
             find.put("projection", Metadata.telling(told));
         }
         query.collation.ifPresent(rules -> find.put("collation", rules));
+        query.hint.ifPresent(hint -> find.put("hint", hint));
         RawCursor let = operation.request().find("let");
         if (let != null) {
             find.element(let);

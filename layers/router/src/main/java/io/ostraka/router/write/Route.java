@@ -19,6 +19,9 @@ public sealed interface Route {
     /** To all these shards, in transactions that maintain global indexes. */
     record Indexed(Set<ShardId> shards, RawDocument statement) implements Route {}
 
+    /** Updates on several shards, and upserts on one only if nothing matched. */
+    record UpdateOrUpsert(Route update, Route upsert) implements Route {}
+
     /** Nowhere: nothing matches. */
     record Nothing() implements Route {}
 

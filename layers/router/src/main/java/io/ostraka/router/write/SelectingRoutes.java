@@ -20,7 +20,6 @@ import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -56,9 +55,16 @@ final class SelectingRoutes {
         if (!statement.multi() || !IndexedMultiWrite.isNeeded(statement.raw(), routing, operation)) {
             return route;
         }
-        return route instanceof Route.Many many
-                ? new Route.Indexed(many.shards(), many.statement())
-                : new Route.Indexed(Set.of(((Route.One) route).shard()), statement.raw());
+        return indexed(route);
+    }
+
+    private static Route indexed(Route route) {
+        return switch (route) {
+            case Route.One one -> new Route.Indexed(Set.of(one.shard()), one.statement());
+            case Route.Many many -> new Route.Indexed(many.shards(), many.statement());
+            case Route.UpdateOrUpsert both -> new Route.UpdateOrUpsert(indexed(both.update()), indexed(both.upsert()));
+            default -> route;
+        };
     }
 
     private Route select(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
@@ -75,8 +81,6 @@ final class SelectingRoutes {
             return new Route.One(owner.get(), statement.raw());
         }
         Target target = broadcasts.target(routing, filter, statement.collation(), operation);
-        Picker.Query query = new Picker.Query(
-                statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
         Optional<ShardId> fresh = upsert.isPresent() && statement.multi()
                 ? Optional.of(upsert.get().get().owner(table))
                 : Optional.empty();
@@ -86,9 +90,11 @@ final class SelectingRoutes {
             if (Targeter.ofValidText(routing, filter, statement.collation())
                     .shards()
                     .equals(Set.of(fresh.get()))) {
-                return matchesElsewhere(routing, target, fresh.get(), query, index)
-                        ? new Route.Many(target.shards(), narrowed(statement, statement.filter()))
-                        : new Route.One(fresh.get(), statement.raw());
+                Route toOwner = new Route.One(fresh.get(), statement.raw());
+                return target.isSingle()
+                        ? toOwner
+                        : new Route.UpdateOrUpsert(
+                                new Route.Many(target.shards(), narrowed(statement, statement.filter())), toOwner);
             }
             throw SHARD_KEY_NOT_FOUND.because(
                     "An upsert with multi: true must specify the full shard key %s in its filter", table.key());
@@ -102,7 +108,12 @@ final class SelectingRoutes {
                             .forWrite(target.shards(), filter, statement.collation(), Optional.empty()),
                     statement.raw());
         }
-
+        Picker.Query query = new Picker.Query(
+                statement.filter(),
+                filter,
+                statement.sort().orElse(RawDocument.EMPTY),
+                statement.collation(),
+                statement.hint());
         Picker.Pick pick = picker.pick(
                 routing, target.shards(), upsert.map(made -> () -> made.get().owner(table)), query, index, operation);
         Optional<Picker.Found> found = pick.found();
@@ -113,15 +124,6 @@ final class SelectingRoutes {
         return upsert.map(Supplier::get)
                 .<Route>map(made -> new Route.Picked(made.owner(table), made.statement(), pick))
                 .orElseGet(Route.Nothing::new);
-    }
-
-    private boolean matchesElsewhere(Routing routing, Target target, ShardId owner, Picker.Query query, int index) {
-        Set<ShardId> others = new TreeSet<>(target.shards());
-        others.remove(owner);
-        return !others.isEmpty()
-                && picker.pick(routing, others, Optional.empty(), query, index, operation)
-                        .found()
-                        .isPresent();
     }
 
     /** Returns a statement with the given filter, and without its upsert and sort options. */

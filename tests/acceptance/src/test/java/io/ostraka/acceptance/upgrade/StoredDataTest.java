@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
@@ -207,6 +208,13 @@ class StoredDataTest {
                             .updateMany(Filters.lt("k", "ж"), update, upsert)
                             .getUpsertedId())
                     .isNull();
+
+            // The index hides the matches from the update, as a concurrent delete would.
+            upsert.hintString(collection.createIndex(new Document("absent", 1), new IndexOptions().sparse(true)));
+            assertThat(collection
+                            .updateMany(Filters.lt("k", "ж"), update, upsert)
+                            .getUpsertedId())
+                    .isNotNull();
         }
     }
 

@@ -2,6 +2,7 @@ package io.ostraka.command.request.write;
 
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
+import org.bson.BsonValue;
 
 /** An update or delete statement. */
 public interface FilteredStatement {
@@ -15,6 +16,8 @@ public interface FilteredStatement {
     }
 
     Optional<RawDocument> collation();
+
+    Optional<BsonValue> hint();
 
     /** Whether the statement applies to all matching documents. */
     boolean multi();
