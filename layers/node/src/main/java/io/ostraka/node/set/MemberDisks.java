@@ -84,7 +84,7 @@ public final class MemberDisks {
     /** Whether this member has paused replication for lack of disk space. */
     public static boolean isPaused(ReplicaSet set) {
         return set.state() != MemberState.PRIMARY
-                && set.raft().filter(raft -> !raft.files().hasRoom()).isPresent();
+                && set.raft().filter(raft -> raft.files().isPaused()).isPresent();
     }
 
     /** Whether another member's status reports that it has paused replication for lack of disk space. */

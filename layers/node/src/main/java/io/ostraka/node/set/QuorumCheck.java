@@ -25,7 +25,7 @@ final class QuorumCheck {
             int voters = voters(after).size();
             throw NODE_NOT_FOUND.because(
                     "Quorum check failed because not enough voting nodes responded; required %d but only %d responded."
-                            + " Start or remove the unreachable members first: %s",
+                            + " Repair or remove the members that are unreachable or out of disk space first: %s",
                     voters / 2 + 1,
                     voters - missing.size(),
                     missing.stream().map(RaftMember::address).toList());
@@ -65,10 +65,11 @@ final class QuorumCheck {
                 : List.of();
     }
 
+    /** A member that has paused replication stores no entries, so it counts as unreachable. */
     private static boolean responds(ReplicaSet set, RaftMember member, Operation operation) {
         return member.id().equals(set.parts().self())
                 || MemberProbe.of(set, member.address(), operation)
-                        .filter(probe -> probe.id().equals(member.id()))
+                        .filter(probe -> probe.id().equals(member.id()) && !MemberDisks.isPaused(probe.status()))
                         .isPresent();
     }
 

@@ -66,6 +66,39 @@ final class RaftMembership {
         follow(skipped, operation);
     }
 
+    /**
+     * Stores the current addresses in the Raft group if a voter that has moved is about to leave the configuration. It
+     * votes until the group removes it too, and meanwhile only the group has its address.
+     */
+    void storeAddressesOfRemoved(KnownSet before, KnownSet after, Operation operation) {
+        Optional<RaftGroup> raft = set.raft();
+        while (raft.isPresent()
+                && set.group().leadership().isPresent()
+                && removesMovedVoter(raft.get(), before, after)) {
+            lockBeforeInitialSync(operation);
+            try {
+                // Ratis ignores a change of only addresses. Following the configuration restores the priority.
+                List<RaftMember> next = present(raft.get(), before).stream()
+                        .map(member -> member.id().equals(set.parts().self())
+                                ? member.withPriority(member.priority() + 1)
+                                : member)
+                        .toList();
+                var _ = change(raft.get(), next, /* adds= */ false, operation);
+            } catch (CommandException e) {
+                operation.checkAlive(); // Otherwise another change or a handover is still running.
+            } finally {
+                following.unlock();
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    private static boolean removesMovedVoter(RaftGroup raft, KnownSet before, KnownSet after) {
+        return present(raft, before).stream()
+                .filter(member -> member.votes() && after.member(member.id()).isEmpty())
+                .anyMatch(member -> !raft.members().contains(member));
+    }
+
     private void follow(Set<UUID> skipped, Operation operation) {
         while (true) {
             // A reconfiguration and the primary's own task would both add the same member.

@@ -300,6 +300,7 @@ public final class SetChanges {
             }
             grow(operation);
         }
+        membership.storeAddressesOfRemoved(previous, next, operation);
         SetConfig changed = wanted.with(wanted.version(), set.term())
                 .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);

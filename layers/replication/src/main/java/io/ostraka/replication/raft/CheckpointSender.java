@@ -194,7 +194,7 @@ final class CheckpointSender {
                 appender.onFollowerTerm(reply.getTerm());
                 throw new IOException("The follower replied " + reply.getResult());
             }
-            appender.madeProgress();
+            appender.recordReply(/* accepted= */ true);
             context.retention().syncing(appender.getFollowerId().toString(), checkpoint.getIndex());
             if (!started) {
                 started = true;

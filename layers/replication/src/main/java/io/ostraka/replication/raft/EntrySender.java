@@ -110,7 +110,7 @@ final class EntrySender {
         } catch (IOException e) {
             throw new CompletionException(e);
         }
-        appender.madeProgress();
+        appender.recordReply(reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
             // An empty request does not wait for a sync, but committed entries are synced.
             follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));

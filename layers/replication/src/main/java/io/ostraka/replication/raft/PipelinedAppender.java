@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class PipelinedAppender implements LogAppender {
     private static final long RETRY_MILLIS = 100;
 
+    /** A full member can reject a checkpoint for hours, and logs the connection of each attempt. */
+    private static final long CHECKPOINT_RETRY_MILLIS = 1000;
+
     /** Ratis's own appender, which never runs. It builds the requests that have no public constructor. */
     private final LogAppender requests;
 
@@ -107,7 +110,12 @@ final class PipelinedAppender implements LogAppender {
             entries.receive();
             SnapshotInfo checkpoint = entries.isIdle() ? neededCheckpoint() : null;
             if (checkpoint != null) {
-                new CheckpointSender(this, opened, context, checkpoint).send();
+                try {
+                    new CheckpointSender(this, opened, context, checkpoint).send();
+                } catch (IOException e) {
+                    var _ = pause(CHECKPOINT_RETRY_MILLIS);
+                    throw e;
+                }
             } else if (work.tryAcquire(entries.send(), TimeUnit.NANOSECONDS)) {
                 work.drainPermits();
             }
@@ -170,10 +178,7 @@ final class PipelinedAppender implements LogAppender {
                     // Ratis uses this field only in client requests.
                     .setToLeader(context.candidacy().isInterim(getServer()));
             AppendEntriesReplyProto reply = getServerRpc().appendEntries(request.build());
-            // Ratis gives up adding a member that does not reply, and must also give up on one that accepts no data.
-            if (progressing || !getLeaderState().isFollowerBootstrapping(follower)) {
-                replied();
-            }
+            replied();
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
                 onFollowerTerm(reply.getTerm());
             } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
@@ -202,15 +207,18 @@ final class PipelinedAppender implements LogAppender {
     }
 
     /** Records a reply on the channel. */
-    void madeProgress() {
-        progressing = true;
+    void recordReply(boolean accepted) {
+        progressing = accepted;
         replied();
     }
 
     private void replied() {
-        refused = false;
-        delay.replied(context.clock().nanos());
-        follower.updateLastRpcResponseTime();
+        // Ratis gives up adding a member that does not reply, and must also give up on one that accepts no data.
+        if (progressing || !getLeaderState().isFollowerBootstrapping(follower)) {
+            refused = false;
+            delay.replied(context.clock().nanos());
+            follower.updateLastRpcResponseTime();
+        }
     }
 
     /**

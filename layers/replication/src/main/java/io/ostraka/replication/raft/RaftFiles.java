@@ -40,6 +40,7 @@ public final class RaftFiles {
     private volatile long extraBytes;
 
     private volatile long offeredNanos;
+    private volatile long checkpointRejectedNanos;
 
     RaftFiles(Path group, ReplicatedState state, LogRetention retention, Clock clock) {
         this.clock = clock;
@@ -47,6 +48,7 @@ public final class RaftFiles {
         this.state = state;
         this.retention = retention;
         term = new TermFile(group);
+        checkpointRejectedNanos = clock.nanos() - REFUSAL_NANOS;
     }
 
     TermFile term() {
@@ -72,8 +74,16 @@ public final class RaftFiles {
         return !locked && hasRoom();
     }
 
-    /** Whether the disk lets this member replicate. */
-    public boolean hasRoom() {
+    /** Whether this member lacks the disk space for entries, or for the checkpoint that the primary is sending. */
+    public boolean isPaused() {
+        return !hasRoom() || clock.nanos() - checkpointRejectedNanos < REFUSAL_NANOS;
+    }
+
+    void recordRejectedCheckpoint() {
+        checkpointRejectedNanos = clock.nanos();
+    }
+
+    private boolean hasRoom() {
         return state.hasRoom(clock.nanos() - offeredNanos < REFUSAL_NANOS ? extraBytes : 0);
     }
 

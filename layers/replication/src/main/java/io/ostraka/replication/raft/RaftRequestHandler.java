@@ -263,6 +263,7 @@ final class RaftRequestHandler {
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         if (!context.files().acceptsEntries() || !context.incoming().hasRoomToInstall()) {
+            context.files().recordRejectedCheckpoint();
             context.incoming().chunkRejected(request.getSnapshotChunk());
             throw new IOException("The disk of this member is full");
         }

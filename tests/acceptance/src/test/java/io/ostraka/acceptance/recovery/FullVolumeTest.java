@@ -180,6 +180,30 @@ class FullVolumeTest {
     }
 
     @Test
+    void aNewMemberWithoutRoomForTheLogIsReportedAndCannotReplaceAVoter() throws IOException {
+        String host = start(3000);
+        Document primary = member(0, host, 1);
+        Document healthy = member(1, start(3000), 0);
+        Document added = member(2, start(600), 0);
+        try (MongoClient client = connect(host)) {
+            initiate(client, List.of(primary, healthy));
+            insert(client.getDatabase("d").getCollection("c"), 200);
+            takeSpace(volumes.getLast());
+            Document config = new Document("_id", "r");
+            Runnable reconfigure = () -> client.getDatabase("admin")
+                    .withTimeout(2, TimeUnit.MINUTES)
+                    .runCommand(new Document("replSetReconfig", config));
+
+            config.append("version", 2).append("members", List.of(primary, healthy, added));
+            assertThatThrownBy(reconfigure::run).hasMessageContaining("the primary will keep retrying");
+
+            Awaiting.await(() -> reportsPausedMember(client));
+            config.append("version", 3).append("members", List.of(primary, added));
+            assertThatThrownBy(reconfigure::run).hasMessageContaining("Quorum check failed");
+        }
+    }
+
+    @Test
     void aRemovedMemberKeepsItsReserveWhileItStillVotes() throws IOException {
         String host = start(3000);
         Document primary = member(0, host, 1);
@@ -295,6 +319,7 @@ class FullVolumeTest {
             assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
                     .hasMessageContaining("the primary will keep retrying");
             Awaiting.await(() -> processes.getLast().output().contains("The resync is paused"));
+            Awaiting.await(() -> reportsPausedMember(client));
 
             Files.delete(filler);
             Awaiting.await(() -> new Admin(second).run("{hello: 1}").getBoolean("secondary"));
@@ -358,10 +383,14 @@ class FullVolumeTest {
         Awaiting.await(() -> {
             assertThatThrownBy(() -> client.getDatabase("admin")
                             .withTimeout(5, TimeUnit.SECONDS)
-                            .runCommand(new Document("replSetReconfig", config)))
+                            .runCommand(new Document("replSetReconfig", config).append("force", true)))
                     .isInstanceOf(MongoException.class);
             return new Admin(client).run("{hello: 1}").getInteger("setVersion") == version;
         });
+    }
+
+    private static boolean reportsPausedMember(MongoClient client) {
+        return new Admin(client).run("{replSetGetStatus: 1}").toJson().contains("Replication is paused");
     }
 
     private static void awaitPrimary(MongoClient client) {

@@ -40,6 +40,30 @@ class QuorumCheckTest {
         }
     }
 
+    @Test
+    void aMovedVoterStaysReachableWhileItsRemovalWaits(@TempDir Path root) {
+        try (LocalMembers local = new LocalMembers()) {
+            List<Node> nodes = local.replicaSet(Kind.ALONE, root, 3);
+            Node primary = nodes.getFirst();
+            nodes.get(1).close();
+            Node moved = local.start(nodes.get(1).directory());
+            reconfigure(primary, members -> members.get(1).put("host", moved.address()));
+            ReplicaSets.data(primary.client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+            nodes.getLast().close();
+
+            Document config = primary.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+            config.getList("members", Document.class).remove(1);
+            assertThatThrownBy(() -> primary.admin().run(new Document("replSetReconfig", config).append("force", true)))
+                    .hasMessageContaining("the vote of " + moved.address() + " cannot change");
+
+            Node restarted = local.restart(primary);
+            ReplicaSets.awaitPrimary(restarted.client());
+            ReplicaSets.data(restarted.client())
+                    .withWriteConcern(WriteConcern.MAJORITY)
+                    .insertOne(new Document());
+        }
+    }
+
     private static void assertRejected(Node primary, Consumer<List<Document>> change) {
         assertThatThrownBy(() -> reconfigure(primary, change))
                 .hasMessageContainingAll("NodeNotFound", "Quorum check failed");
