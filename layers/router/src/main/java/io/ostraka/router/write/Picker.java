@@ -21,6 +21,7 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,11 +67,7 @@ public final class Picker {
             Filter parsed,
             RawDocument sort,
             Optional<RawDocument> collation,
-            Optional<BsonValue> hint) {
-        Query withoutHint() {
-            return new Query(filter, parsed, sort, collation, Optional.empty());
-        }
-    }
+            Optional<BsonValue> hint) {}
 
     private final ClusterServices services;
 
@@ -106,34 +103,6 @@ public final class Picker {
             Query query,
             int place,
             Operation operation) {
-        // The hint applies only if necessary, because shards without a match need not have the index.
-        Pick pick = pickOnce(routing, targets, upsertShard, query.withoutHint(), place, operation);
-        return pick.found.isPresent() && isHiddenByHint(routing, pick.found.get(), query, operation)
-                ? pickOnce(routing, targets, upsertShard, query, place, operation)
-                : pick;
-    }
-
-    /** Whether the write would miss a document because it hints a sparse or partial index. */
-    private boolean isHiddenByHint(Routing routing, Found found, Query query, Operation operation) {
-        if (query.hint.isEmpty() || found.document.isEmpty()) {
-            return false;
-        }
-        Query narrowed =
-                new Query(found.filter(query.filter), query.parsed, RawDocument.EMPTY, query.collation, query.hint);
-        ShardRequest find =
-                new ShardRequest(found.shard, find(routing, found.shard, narrowed, false, operation), Map.of(), true);
-        List<ShardRequest> requests = List.of(operation.isInTransaction() ? find : ReadForWrite.of(find));
-        List<ShardAnswer> answers = services.gather().ask(routing.namespace().database(), requests, operation);
-        return first(answers, Optional.empty()).isEmpty();
-    }
-
-    private Pick pickOnce(
-            Routing routing,
-            Set<ShardId> targets,
-            Optional<Supplier<ShardId>> upsertShard,
-            Query query,
-            int place,
-            Operation operation) {
         Optional<MergeOrder> order = MergeOrder.of(query.sort, query.parsed, routing.collation(query.collation));
         Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt = time -> new GlobalIndexLookup(
                         services, routing, operation)
@@ -163,15 +132,45 @@ public final class Picker {
                 return new Pick(Optional.of(new Found(answer.shard(), RawDocument.EMPTY)), attempt);
             }
         }
-        Optional<Found> found = first(answers.subList(0, finds.size()), order);
+        Optional<Found> found =
+                firstInHintedIndex(database, requests, answers.subList(0, finds.size()), order, query.hint, operation);
         if ((found.isEmpty() || order.isPresent()) && targets.size() > 1 && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
             // The replies above have advanced this router's time past every acknowledged write.
             BsonTimestamp time = services.gather().times().next();
             List<ShardRequest> atOneTime = ReadTimes.at(time, findsAt.apply(Optional.of(time)));
-            found = first(services.gather().ask(database, atOneTime, operation), order);
+            List<ShardAnswer> consistent = services.gather().ask(database, atOneTime, operation);
+            found = firstInHintedIndex(database, atOneTime, consistent, order, query.hint, operation);
         }
         return new Pick(found, attempt);
+    }
+
+    /**
+     * Repeats the find with the hint on the shard that would receive the write, because a sparse or partial index can omit
+     * its match. The other shards need not have the index.
+     */
+    private Optional<Found> firstInHintedIndex(
+            String database,
+            List<ShardRequest> finds,
+            List<ShardAnswer> unhinted,
+            Optional<MergeOrder> order,
+            Optional<BsonValue> hint,
+            Operation operation) {
+        List<ShardAnswer> answers = new ArrayList<>(unhinted);
+        Set<ShardId> hinted = new HashSet<>();
+        Optional<Found> found = first(answers, order);
+        while (hint.isPresent() && found.isPresent() && hinted.add(found.get().shard)) {
+            int position = answers.stream().map(ShardAnswer::shard).toList().indexOf(found.get().shard);
+            ShardRequest find = finds.get(position);
+            RawDocument command = new RawBuilder()
+                    .elements(find.command())
+                    .put("hint", hint.get())
+                    .build();
+            List<ShardAnswer> repeated = services.gather().ask(database, List.of(find.withCommand(command)), operation);
+            answers.set(position, repeated.getFirst());
+            found = first(answers, order);
+        }
+        return found;
     }
 
     private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
@@ -219,7 +218,6 @@ public final class Picker {
             find.put("projection", Metadata.telling(told));
         }
         query.collation.ifPresent(rules -> find.put("collation", rules));
-        query.hint.ifPresent(hint -> find.put("hint", hint));
         RawCursor let = operation.request().find("let");
         if (let != null) {
             find.element(let);
