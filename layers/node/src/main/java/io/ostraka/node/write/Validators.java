@@ -16,7 +16,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterFailure;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.filter.ValueTest;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.schema.DetailBudget;
 import java.util.Optional;
@@ -136,7 +136,7 @@ public final class Validators {
             return known;
         }
         Filter filter = FilterParser.parseStored(collection.options().getDocument("validator"));
-        Optional<DocumentTest> test = hasExpressions(filter)
+        Optional<DocumentTest> test = Filters.hasExpression(filter)
                 ? Optional.empty()
                 : Optional.of(FilterCompiler.compile(filter, contexts.get().with(collection.collation())));
         Compiled fresh = new Compiled(collection.options(), filter, collection.collation(), test);
@@ -146,17 +146,6 @@ public final class Validators {
     @SuppressWarnings("ReferenceEquality") // options never change: others are another object
     private static boolean isSame(BsonDocument one, BsonDocument other) {
         return one == other;
-    }
-
-    private static boolean hasExpressions(Filter filter) {
-        return switch (filter) {
-            case Filter.And(var all) -> all.stream().anyMatch(Validators::hasExpressions);
-            case Filter.Or(var any) -> any.stream().anyMatch(Validators::hasExpressions);
-            case Filter.Nor(var none) -> none.stream().anyMatch(Validators::hasExpressions);
-            case Filter.Field(var unused, ValueTest.ElementMatches _) -> true; // may hold one; rare
-            case Filter.Expr _ -> true;
-            case Filter.Field _, Filter.Schema _, Filter.Text _, Filter.Always _ -> false;
-        };
     }
 
     private void refuse(CollectionEntry collection, Compiled validator, RawDocument document) {

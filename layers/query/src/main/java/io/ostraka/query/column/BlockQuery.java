@@ -3,6 +3,7 @@ package io.ostraka.query.column;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.timeseries.TimeSeries;
@@ -40,6 +41,8 @@ public record BlockQuery(
     public static Optional<BlockQuery> of(TimeSeries layout, Filter filter, Stage.Group group) {
         Analysis analysis = new Analysis(layout);
         boolean supported = group.part() != Stage.Group.Part.COMBINE
+                // Conditions on the metadata run first, so an error could quote a series that a view removes.
+                && !Filters.hasExpression(filter)
                 && analysis.acceptFilter(filter)
                 && analysis.acceptKey(group.id())
                 && group.fields().stream().allMatch(analysis::acceptAccumulator);

@@ -62,6 +62,7 @@ public final class FilterCompiler {
     private static boolean isCostly(Filter filter) {
         return filter instanceof Filter.Field(var _, var test)
                 && (Filters.hasPattern(filter)
+                        || Filters.hasExpression(filter)
                         || test instanceof ValueTest.ElementMatches
                         || test instanceof ValueTest.GeoWithin
                         || test instanceof ValueTest.GeoIntersects);

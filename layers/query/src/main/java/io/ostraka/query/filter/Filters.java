@@ -125,8 +125,17 @@ public final class Filters {
         return anyLeaf(
                 filter,
                 leaf -> leaf instanceof Filter.Expr
-                        || (leaf instanceof Filter.Field(var _, ValueTest.ElementMatches(var inner))
-                                && hasExpression(inner)));
+                        || (leaf instanceof Filter.Field field && hasExpression(field.test())));
+    }
+
+    private static boolean hasExpression(ValueTest test) {
+        return switch (test) {
+            case ValueTest.Not(var all) -> all.stream().anyMatch(Filters::hasExpression);
+            case ValueTest.AllOf(var all) -> all.stream().anyMatch(Filters::hasExpression);
+            case ValueTest.ElementIs(var all) -> all.stream().anyMatch(Filters::hasExpression);
+            case ValueTest.ElementMatches(var inner) -> hasExpression(inner);
+            default -> false;
+        };
     }
 
     /** Whether the filter has a regular expression, which can exceed its memory limit. */

@@ -107,6 +107,31 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    void anExpressionInElemMatchSeesOnlyTheDocumentsOfAView(Server server) {
+        run(server.root, "{insert: 'lists', documents: [{t: 'acme', a: [{p: '0'}]}, {t: 'b', a: [{p: 'secret'}]}]}");
+        run(server.root, "{create: 'prefixed', viewOn: 'lists', pipeline: [{$match: {t: /^acme/}}]}");
+        for (String template : List.of("{$not: TEST}", "{$not: {$all: [TEST]}}")) {
+            String match = "{$match: {a: " + template.replace("TEST", "{$elemMatch: {$expr: {$toInt: '$p'}}}") + "}}";
+            assertThat(code(server.root, aggregate("lists", match, ""))).isEqualTo(241);
+            assertThat(rows(server.root, aggregate("prefixed", match, ""))).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void anExpressionOnMetadataSeesOnlyTheMeasurementsOfAView(Server server) {
+        run(server.root, "{create: 'readings', timeseries: {timeField: 't', metaField: 'm'}}");
+        String pair =
+                "{t: {$date: 0}, level: 0, m: {a: [{p: '1'}]}}, {t: {$date: 0}, level: 1, m: {a: [{p: 'secret'}]}},";
+        run(server.root, "{insert: 'readings', documents: [" + pair.repeat(5_000) + "]}");
+        run(server.root, "{create: 'lowest', viewOn: 'readings', pipeline: [{$match: {level: 0}}]}");
+        String stages = "{$match: {'m.a': {$elemMatch: {$expr: {$toInt: '$p'}}}}}, {$group: {_id: 0, n: {$sum: 1}}}";
+        assertThat(rows(server.root, aggregate("lowest", stages, "")))
+                .containsExactly(Document.parse("{_id: 0, n: 5000}"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
     void aCollationCannotWidenAView(Server server) {
         for (String view : List.of("acme", "byRole")) {
             for (String template : List.of(
