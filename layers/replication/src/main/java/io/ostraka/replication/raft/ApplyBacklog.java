@@ -4,7 +4,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Tracks how much a follower's stored entries will grow when it applies them. Thread-safe. */
+/** Tracks how much a follower's data will grow when it applies its stored entries. Thread-safe. */
 @NullMarked
 final class ApplyBacklog {
     private final NavigableMap<Long, Long> growthByIndex = new TreeMap<>();

@@ -47,7 +47,10 @@ final class PipelinedAppender implements LogAppender {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Semaphore work = new Semaphore(0);
     private volatile @Nullable FollowerChannel channel;
-    private volatile boolean progressing;
+
+    /** False from a failure of the channel until its next reply. On a slow link, the first reply can take minutes. */
+    private volatile boolean progressing = true;
+
     private volatile boolean refused;
 
     /** The last entry that could not be read from the log. Only the sending thread uses it. */
@@ -178,7 +181,7 @@ final class PipelinedAppender implements LogAppender {
                     // Ratis uses this field only in client requests.
                     .setToLeader(context.candidacy().isInterim(getServer()));
             AppendEntriesReplyProto reply = getServerRpc().appendEntries(request.build());
-            replied();
+            replied(reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS);
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
                 onFollowerTerm(reply.getTerm());
             } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
@@ -208,13 +211,14 @@ final class PipelinedAppender implements LogAppender {
 
     /** Records a reply on the channel. */
     void recordReply(boolean accepted) {
-        progressing = accepted;
-        replied();
+        progressing = true;
+        replied(accepted);
     }
 
-    private void replied() {
+    private void replied(boolean accepted) {
         // Ratis gives up adding a member that does not reply, and must also give up on one that accepts no data.
-        if (progressing || !getLeaderState().isFollowerBootstrapping(follower)) {
+        // A paused member declines heartbeats too. One that is still receiving a large request accepts them.
+        if ((progressing && accepted) || !getLeaderState().isFollowerBootstrapping(follower)) {
             refused = false;
             delay.replied(context.clock().nanos());
             follower.updateLastRpcResponseTime();

@@ -24,9 +24,6 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
     private static final byte VERSION = 1;
     static final int HEADER = 1 + 8 + 8 + 8 + 4 + 4;
 
-    /** Every member keeps room for a batch of this size. */
-    private static final int ORDINARY_PARTS = 8;
-
     /** An applied document is stored in its collection and in the oplog. */
     static final int APPLIED_COPIES = 2;
 
@@ -88,6 +85,18 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
         return header.part == header.parts - 1 ? header.batchGrowthBytes() : 0;
     }
 
+    /** Returns the size, growth included, of the batch that a log entry completes, or 0. */
+    static long appliedBytes(LogEntryProto logged) {
+        var data = logged.getStateMachineLogEntry().getLogData();
+        if (data.size() < HEADER) {
+            return 0;
+        }
+        RaftEntry header = header(data.asReadOnlyByteBuffer());
+        return header.part == header.parts - 1
+                ? (long) header.part * RaftConfig.PART_BYTES + data.size() + header.batchGrowthBytes()
+                : 0;
+    }
+
     private long batchGrowthBytes() {
         return (number >>> SEQUENCE_BITS) * GROWTH_UNIT_BYTES;
     }
@@ -102,7 +111,8 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
     /** Returns the disk space for the rest of an encoded entry's batch and its records and oplog entries, if it is large or grows. */
     static long extraDiskBytes(ByteBuffer entry) {
         RaftEntry header = header(entry);
-        long parts = header.parts <= ORDINARY_PARTS ? 0 : (1L + APPLIED_COPIES) * header.parts - header.part;
+        // Every member keeps room for a batch of one part.
+        long parts = header.parts == 1 ? 0 : (1L + APPLIED_COPIES) * header.parts - header.part;
         return parts * RaftConfig.PART_BYTES + APPLIED_COPIES * header.batchGrowthBytes();
     }
 

@@ -102,7 +102,7 @@ public final class RaftFiles {
         boolean accepted = acceptsEntries();
         if (accepted) {
             extraBytes = 0;
-            entries.forEach(entry -> backlog.add(entry.getIndex(), RaftEntry.growthBytes(entry)));
+            entries.forEach(entry -> backlog.add(entry.getIndex(), RaftEntry.appliedBytes(entry)));
         }
         return accepted;
     }

@@ -60,6 +60,29 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    void aNewMemberIsNotSilentWhileItsFirstEntriesAreInTransit() throws Exception {
+        write(leader, "x".repeat(500_000));
+        CompletableFuture<Long> sentNanos = new CompletableFuture<>();
+        CompletableFuture<Boolean> arrived = new CompletableFuture<>();
+        intercept = (_, request) -> {
+            if (request.length > 500_000) {
+                sentNanos.complete(System.nanoTime());
+                arrived.join();
+            }
+            return request;
+        };
+        var added = leader.group.setMembers(List.of(leader.member(), third.member()));
+        try {
+            long sent = sentNanos.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            until(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sent)
+                    > leader.group.control().silence().get(third.id) + 500);
+        } finally {
+            arrived.complete(true);
+        }
+        added.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Test
     void aRemovedVoterCanReturnAsANonVoterAndBePromoted() throws Exception {
         addVoter();
         setMembers(leader.member());

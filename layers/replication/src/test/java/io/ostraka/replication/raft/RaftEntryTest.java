@@ -9,6 +9,7 @@ class RaftEntryTest {
     @Test
     void aLargeBatchNeedsRoomForItsRemainingPartsAndTwoCopies() {
         assertThat(extraMegabytes(0, 1)).isZero();
+        assertThat(extraMegabytes(7, 8)).isEqualTo(17);
         assertThat(extraMegabytes(0, 256)).isEqualTo(768);
         assertThat(extraMegabytes(255, 256)).isEqualTo(513);
     }

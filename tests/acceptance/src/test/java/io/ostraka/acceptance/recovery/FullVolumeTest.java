@@ -204,6 +204,32 @@ class FullVolumeTest {
     }
 
     @Test
+    void aMemberThatStoresEntriesFasterThanItAppliesThemPausesInTime() throws IOException {
+        String host = start(3000);
+        List<Document> members = List.of(member(0, host, 1), member(1, start(3000), 0));
+        String joining = start(100);
+        try (MongoClient client = connect(host);
+                MongoClient added = connect(joining)) {
+            initiate(client, members);
+            for (int batch = 0; batch < 60; batch++) {
+                List<Document> documents = new ArrayList<>();
+                for (int i = 0; i < 4000; i++) {
+                    byte[] payload = new byte[200];
+                    random.nextBytes(payload);
+                    documents.add(new Document("p", payload));
+                }
+                client.getDatabase("d").getCollection("c").insertMany(documents);
+            }
+
+            reconfigureDuringStalledSync(client, 2, List.of(members.get(0), members.get(1), member(2, joining, 0)));
+            Awaiting.await(() -> reportsPausedMember(client));
+
+            new Admin(added).run("{fsync: 1}");
+            assertThat(volumes.getLast().toFile().getUsableSpace()).isGreaterThan(8 << 20);
+        }
+    }
+
+    @Test
     void aRemovedMemberKeepsItsReserveWhileItStillVotes() throws IOException {
         String host = start(3000);
         Document primary = member(0, host, 1);
