@@ -84,7 +84,6 @@ class FullVolumeTest {
             initiate(client, members);
             MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
             assertThatThrownBy(() -> insert(data, Integer.MAX_VALUE)).hasMessageContaining("disk");
-            long stored = data.estimatedDocumentCount();
 
             List<Path> fillers = new ArrayList<>();
             for (int i = 0; i < members.size(); i++) {
@@ -97,6 +96,7 @@ class FullVolumeTest {
             }
             Awaiting.await(() -> !acceptsInserts(data));
 
+            long stored = data.estimatedDocumentCount();
             deleteWhileAllowed(() -> data.deleteMany(new Document()));
             deleteWhileAllowed(() -> data.deleteOne(new Document()));
             assertThat(data.estimatedDocumentCount()).isLessThan(stored);
@@ -150,6 +150,8 @@ class FullVolumeTest {
             try {
                 awaitPrimary(second);
                 MongoCollection<Document> data = second.getDatabase("d").getCollection("c");
+                // A new primary has no limit until the first report arrives.
+                Awaiting.await(() -> !acceptsInserts(data));
                 assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("on " + small);
                 data.drop();
             } finally {
