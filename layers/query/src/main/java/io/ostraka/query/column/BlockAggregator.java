@@ -28,6 +28,7 @@ public final class BlockAggregator {
     private final BlockQuery query;
     private final GroupExecutor groups;
     private final DocumentTest seriesTest;
+    private final DocumentTest lateSeriesTest;
     private final List<Condition> conditions;
     private int[] selected = new int[0];
 
@@ -35,6 +36,7 @@ public final class BlockAggregator {
         this.query = query;
         this.groups = groups;
         seriesTest = FilterCompiler.compile(query.seriesFilter(), context);
+        lateSeriesTest = FilterCompiler.compile(query.lateSeriesFilter(), context);
         conditions = query.conditions().stream()
                 .map(filter -> new Condition(filter, FilterCompiler.compile(filter, context)))
                 .toList();
@@ -60,7 +62,10 @@ public final class BlockAggregator {
             RawDocument series = block.series().get(index);
             if (seriesTest.test(series)) {
                 examined += block.start(index + 1) - block.start(index);
-                addSelected(block, series, select(block, block.start(index), block.start(index + 1), undecided));
+                int count = select(block, block.start(index), block.start(index + 1), undecided);
+                if (count > 0 && lateSeriesTest.test(series)) {
+                    addSelected(block, series, count);
+                }
             }
         }
         return examined;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A filter and a {@code $group} that can run on blocks of columns.
  *
- * @param seriesFilter the conditions on the metadata
+ * @param seriesFilter the conditions on the metadata that run first
+ * @param lateSeriesFilter the conditions on the metadata that can fail, and so apply only to series with a matching row
  * @param conditions the other conditions, each on a top-level field
  * @param keyMillis a series has one group key within each multiple of this interval; 0 if the key ignores the time
  * @param fields the columns needed
@@ -29,6 +30,7 @@ public record BlockQuery(
         Filter filter,
         Stage.Group group,
         Filter seriesFilter,
+        Filter lateSeriesFilter,
         List<Filter.Field> conditions,
         long keyMillis,
         Set<String> fields) {
@@ -41,7 +43,7 @@ public record BlockQuery(
     public static Optional<BlockQuery> of(TimeSeries layout, Filter filter, Stage.Group group) {
         Analysis analysis = new Analysis(layout);
         boolean supported = group.part() != Stage.Group.Part.COMBINE
-                // Conditions on the metadata run first, so an error could quote a series that a view removes.
+                // An expression can be random, so it must run for each measurement.
                 && !Filters.hasExpression(filter)
                 && analysis.acceptFilter(filter)
                 && analysis.acceptKey(group.id())
@@ -52,6 +54,7 @@ public record BlockQuery(
                         filter,
                         group,
                         new Filter.And(analysis.ofSeries),
+                        new Filter.And(analysis.lateOfSeries),
                         List.copyOf(analysis.conditions),
                         analysis.keyMillis,
                         Set.copyOf(analysis.fields)))
@@ -61,6 +64,7 @@ public record BlockQuery(
     private static final class Analysis {
         private final TimeSeries layout;
         private final List<Filter> ofSeries = new ArrayList<>();
+        private final List<Filter> lateOfSeries = new ArrayList<>();
         private final List<Filter.Field> conditions = new ArrayList<>();
         private final Set<String> fields = new HashSet<>();
         private long keyMillis;
@@ -75,7 +79,7 @@ public record BlockQuery(
                 return all.stream().allMatch(this::acceptFilter);
             }
             if (isOfSeries(filter)) {
-                ofSeries.add(filter);
+                (!conditions.isEmpty() && Filters.canFail(filter) ? lateOfSeries : ofSeries).add(filter);
                 return true;
             }
             if (filter instanceof Filter.Field condition

@@ -3,6 +3,7 @@ package io.ostraka.query.execute;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.plan.PlanNode;
@@ -27,13 +28,16 @@ final class TextMatching extends Operator {
         this.node = node;
         this.source = source;
         this.counters = counters;
-        filter = FilterCompiler.compile(node.filter(), context);
         match = node.text().query().match(TextFilters.rules(node.text()));
         boolean scansStems = node.input() instanceof PlanNode.IndexScan scan
                 && scan.bounds().over().stream()
                         .limit(scan.bounds().bounded())
                         .anyMatch(field -> field.kind() == IndexField.Kind.TEXT);
-        mustMatch = node.required() && !(scansStems && match.isDecidedByIndex());
+        boolean undecided = node.required() && !(scansStems && match.isDecidedByIndex());
+        boolean textFirst = undecided && Filters.canFail(node.filter());
+        DocumentTest rest = FilterCompiler.compile(node.filter(), context);
+        filter = textFirst ? document -> match.score(document).isPresent() && rest.test(document) : rest;
+        mustMatch = undecided && !textFirst;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ostraka.query.filter;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.regex.Pattern;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -138,19 +139,41 @@ public final class Filters {
         };
     }
 
-    /** Whether the filter has a regular expression, which can exceed its memory limit. */
-    public static boolean hasPattern(Filter filter) {
-        return anyLeaf(filter, leaf -> leaf instanceof Filter.Field field && hasPattern(field.test()));
+    /**
+     * Whether some document can make the filter fail. Such a filter must not run before a condition that precedes it: that
+     * condition can be a view's, and the error would reveal a document that the view removes.
+     */
+    public static boolean canFail(Filter filter) {
+        return hasExpression(filter) || hasFallibleRegex(filter);
     }
 
-    private static boolean hasPattern(ValueTest test) {
+    /** Whether the filter may have a regular expression that can exceed its memory limit. */
+    public static boolean hasFallibleRegex(Filter filter) {
+        return hasPattern(
+                filter,
+                regex -> Pattern.lenient(regex.pattern(), regex.options()).canExhaustMemory());
+    }
+
+    /** Whether the filter may have a regular expression. Every {@code $jsonSchema} counts as one. */
+    public static boolean hasPattern(Filter filter) {
+        return hasPattern(filter, _ -> true);
+    }
+
+    private static boolean hasPattern(Filter filter, Predicate<ValueTest.Matches> wanted) {
+        return anyLeaf(
+                filter,
+                leaf -> leaf instanceof Filter.Schema
+                        || (leaf instanceof Filter.Field field && hasPattern(field.test(), wanted)));
+    }
+
+    private static boolean hasPattern(ValueTest test, Predicate<ValueTest.Matches> wanted) {
         return switch (test) {
-            case ValueTest.Matches _ -> true;
-            case ValueTest.In in -> !in.patterns().isEmpty();
-            case ValueTest.Not(var all) -> all.stream().anyMatch(Filters::hasPattern);
-            case ValueTest.AllOf(var all) -> all.stream().anyMatch(Filters::hasPattern);
-            case ValueTest.ElementIs(var all) -> all.stream().anyMatch(Filters::hasPattern);
-            case ValueTest.ElementMatches(var inner) -> hasPattern(inner);
+            case ValueTest.Matches regex -> wanted.test(regex);
+            case ValueTest.In in -> in.patterns().stream().anyMatch(wanted);
+            case ValueTest.Not(var all) -> all.stream().anyMatch(part -> hasPattern(part, wanted));
+            case ValueTest.AllOf(var all) -> all.stream().anyMatch(part -> hasPattern(part, wanted));
+            case ValueTest.ElementIs(var all) -> all.stream().anyMatch(part -> hasPattern(part, wanted));
+            case ValueTest.ElementMatches(var inner) -> hasPattern(inner, wanted);
             default -> false;
         };
     }

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.NullMarked;
 final class Optimizer {
     private static final Set<String> COMPARING_OPERATORS =
             Set.of("$and", "$or", "$not", "$eq", "$ne", "$gt", "$gte", "$lt", "$lte");
-    private static final Pattern REGEX_GROUP = Pattern.compile("\\(|\\\\[RX]");
     private static final Pattern SYSTEM_VARIABLE = Pattern.compile("\\$\\$[A-Z]");
 
     /** Limits the filters that are copied into the subpipelines of {@code $unionWith}. */
@@ -92,8 +90,10 @@ final class Optimizer {
     private static void addMatch(List<Stage> stages, Stage.Match match, Variables variables, boolean copyable) {
         NavigableMap<Integer, BsonArray> byPosition = new TreeMap<>();
         boolean renamed = false;
+        boolean anyGuarded = !stages.isEmpty() && Filters.hasFallibleRegex(match.filter());
         for (BsonDocument condition : Stage.Match.conditions(match.source()).toList()) {
-            Placed placed = place(stages, condition, copyable);
+            boolean guarded = anyGuarded && Filters.hasFallibleRegex(FilterParser.parse(condition, variables));
+            Placed placed = place(stages, condition, copyable, guarded);
             byPosition.computeIfAbsent(placed.position(), _ -> new BsonArray()).add(placed.condition());
             renamed |= !placed.condition().equals(condition);
         }
@@ -114,11 +114,11 @@ final class Optimizer {
                                 variables)));
     }
 
-    private static Placed place(List<Stage> stages, BsonDocument condition, boolean copyable) {
+    /** A {@code guarded} condition stays behind every stage that removes documents; see {@link Filters#canFail}. */
+    private static Placed place(List<Stage> stages, BsonDocument condition, boolean copyable, boolean guarded) {
         // An expression can fail on a document that an earlier stage or condition would have removed.
         int position = stages.size();
         BsonDocument moved = condition;
-        boolean guarded = hasGroupedPattern(condition);
         for (boolean movable = position > 0 && !canFail(condition); movable && position > 0; ) {
             QueryMemory.current().checkInterrupted();
             if (guarded
@@ -173,20 +173,6 @@ final class Optimizer {
                                 ? !onlyCompares(field.getValue())
                                 : canFail(field.getValue()))
                 : condition.isArray() && condition.asArray().stream().anyMatch(Optimizer::canFail);
-    }
-
-    /** A repeated group can exceed its memory limit, and the error would reveal a document that a view removes. */
-    private static boolean hasGroupedPattern(BsonValue condition) {
-        return switch (condition) {
-            case BsonRegularExpression regex ->
-                REGEX_GROUP.matcher(regex.getPattern()).find();
-            case BsonDocument document ->
-                (document.get("$regex") instanceof BsonString pattern
-                                && REGEX_GROUP.matcher(pattern.getValue()).find())
-                        || document.values().stream().anyMatch(Optimizer::hasGroupedPattern);
-            case BsonArray array -> array.stream().anyMatch(Optimizer::hasGroupedPattern);
-            default -> false;
-        };
     }
 
     private static boolean onlyCompares(BsonValue expression) {

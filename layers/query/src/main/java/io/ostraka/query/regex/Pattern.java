@@ -7,6 +7,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.QueryMemory;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,9 @@ public final class Pattern {
 
     /** A larger program is compiled again if {@link LargePrograms} has dropped it. */
     private static final int MAX_RETAINED_BYTES = 1_024;
+
+    /** Without loops or calls, a program of this length has a stack too small to be charged to the memory budget. */
+    private static final int MAX_UNCHARGED_INSTRUCTIONS = 8_192;
 
     private final String source;
     private final String options;
@@ -90,6 +94,15 @@ public final class Pattern {
         return first.op() == Instruction.Op.TEXT_START && second.op() == Instruction.Op.LITERAL
                 ? Optional.of(new String(second.literal(), StandardCharsets.UTF_8))
                 : Optional.empty();
+    }
+
+    /** Whether some text can make a search exceed its memory limit. */
+    public boolean canExhaustMemory() {
+        Instruction[] code = program(QueryMemory.current()::checkInterrupted).code();
+        return code.length > MAX_UNCHARGED_INSTRUCTIONS
+                || Arrays.stream(code)
+                        .anyMatch(
+                                step -> step.op() == Instruction.Op.CALL || step.op() == Instruction.Op.EXIT_IF_EMPTY);
     }
 
     /** Tests a string or symbol. As in MongoDB, a value that exceeds the backtracking limit does not match. */

@@ -30,6 +30,14 @@ class PatternTest {
     }
 
     @Test
+    void onlyLoopsCallsAndLongProgramsCanExhaustMemory() {
+        assertThat(List.of("(ab)*", "a{1,2}*", "a\\g<0>", "(?R)", "\\X+", "\\R*", "(a|b){9000}"))
+                .allMatch(regex -> Pattern.of(regex, "").canExhaustMemory());
+        assertThat(List.of("^web-\\d+", "^(eu|us)-.*?$", "(?i)a(bc)?", "\\(a\\)*"))
+                .noneMatch(regex -> Pattern.of(regex, "").canExhaustMemory());
+    }
+
+    @Test
     void filtersObeyTheDeadlineWithinOneValue() {
         CommandException timeout = ErrorCode.MAX_TIME_MS_EXPIRED.because("time limit");
         RunContext context = TestRun.CONTEXT.with((RunContext.Interruption) () -> {

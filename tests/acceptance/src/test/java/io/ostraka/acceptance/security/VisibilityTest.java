@@ -32,6 +32,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What a restricted user can learn from views and listings, and what the audit log records, on a member and a router. */
 class VisibilityTest {
     private static final String LOOSE = "collation: {locale: 'en', strength: 1, alternate: 'shifted'}";
+
+    /** Matches "1" and recurses without end on "secret". It has no parentheses. */
+    private static final String RECURSIVE = "'^1|^sec\\\\g<0>|\\\\B\\\\g<0>'";
+
     private static AccessCluster cluster;
 
     record Server(String host, MongoClient root, MongoClient tenant) {}
@@ -128,6 +132,46 @@ class VisibilityTest {
         String stages = "{$match: {'m.a': {$elemMatch: {$expr: {$toInt: '$p'}}}}}, {$group: {_id: 0, n: {$sum: 1}}}";
         assertThat(rows(server.root, aggregate("lowest", stages, "")))
                 .containsExactly(Document.parse("{_id: 0, n: 5000}"));
+        for (String regex : List.of(RECURSIVE, "'^(1|2)'")) {
+            String command = aggregate(
+                    "lowest", "{$match: {'m.a.p': {$regex: " + regex + "}}}, {$group: {_id: 0, n: {$sum: 1}}}", "");
+            assertThat(rows(server.root, command)).containsExactly(Document.parse("{_id: 0, n: 5000}"));
+            assertThat(run(server.root, "{explain: " + command + "}").toJson()).contains("BLOCK_GROUP");
+        }
+        assertThat(rows(server.root, aggregate("lowest", "{$match: {'m.a.p': /(ab)+/}}, {$count: 'n'}", "")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aConditionThatCanFailRunsAfterEveryKindOfViewFilter(Server server) {
+        run(
+                server.root,
+                "{insert: 'notes', documents: [{w: 'annual report', g: [1], a: [{p: '1'}]},"
+                        + " {w: 'Report private annual', g: [], a: [{p: 'secret'}]}]}");
+        run(server.root, "{createIndexes: 'notes', indexes: [{key: {w: 'text'}, name: 'w'}]}");
+        List<String> views = List.of(
+                "{$match: {$text: {$search: 'report -private'}}}",
+                "{$match: {$text: {$search: '\"annual report\"'}}}",
+                "{$match: {$text: {$search: 'report', $caseSensitive: true}}}",
+                "{$match: {w: /^annual/}}",
+                "{$unwind: '$g'}",
+                "{$set: {n: {$size: '$g'}}}, {$match: {n: 1}}");
+        for (int i = 0; i < views.size(); i++) {
+            run(server.root, "{create: 'notes" + i + "', viewOn: 'notes', pipeline: [" + views.get(i) + "]}");
+        }
+        for (String condition : List.of(
+                "$expr: {$toInt: {$first: '$a.p'}}",
+                "'a.p': {$regex: " + RECURSIVE + "}",
+                "a: {$not: {$elemMatch: {$nor: [{$jsonSchema: {properties: {p: {pattern: " + RECURSIVE + "}}}}]}}}")) {
+            String match = "{$match: {" + condition + "}}";
+            assertThat(code(server.root, aggregate("notes", match, ""))).isIn(146, 241);
+            for (int i = 0; i < views.size(); i++) {
+                assertThat(rows(server.root, aggregate("notes" + i, match, "")))
+                        .as("%s, %s", views.get(i), match)
+                        .hasSize(1);
+            }
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static com.mongodb.client.model.Updates.set;
 import static io.ostraka.acceptance.transactions.ThreeShards.document;
 import static io.ostraka.acceptance.transactions.ThreeShards.failsWith;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoException;
@@ -19,6 +20,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -161,6 +163,20 @@ class ConsistencyTest {
         writers.forEach(CompletableFuture::join);
         data.admin("{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
         new StreamPrefix(this::run, "things").check(start, 1);
+    }
+
+    @Test
+    void aValidatorReadsTheTimeOfEachWrite() {
+        data.database()
+                .runCommand(
+                        Document.parse(
+                                "{collMod: 'things', validator: {events: {$not: {$elemMatch: {$expr: {$gt: ['$at', '$$NOW']}}}}}}"));
+        Document event = new Document("at", Instant.now().plusSeconds(300));
+        Document future = document(100, 15).append("events", List.of(event));
+        assertThatThrownBy(() -> things.insertOne(future)).hasMessageContaining("Document failed validation");
+
+        cluster.skew("shard1", Duration.ofMinutes(10));
+        assertThat(things.insertOne(future).wasAcknowledged()).isTrue();
     }
 
     @Test
