@@ -273,7 +273,7 @@ class FuzzTest {
                 RawDocument.of(words.document(2, List.of("$slice", "$elemMatch", "$meta", "$add", "a", "b", "c.d")));
         List<RawDocument> documents = words.any.documents(3);
         onlyOurErrors(() -> {
-            Projector projector = Projector.of(Projection.parseFind(text), Filter.EVERYTHING, CONTEXT);
+            Projector projector = Projector.of(Projection.parseFind(text), Filter.And.EVERYTHING, CONTEXT);
             documents.forEach(projector::apply);
         });
         onlyOurErrors(() -> SortPattern.parse(text));

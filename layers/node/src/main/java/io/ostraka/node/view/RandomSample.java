@@ -69,7 +69,7 @@ final class RandomSample {
         List<Stage> stages = new ArrayList<>(rest.stages());
         stages.set(0, new Stage.Sample(sample.count(), sample.part(), sample.tells(), population));
         return Optional.of(new PipelinePlan(
-                new PlanNode.Fetch(new PlanNode.RandomRecords(List.copyOf(drawn)), Filter.EVERYTHING),
+                new PlanNode.Fetch(new PlanNode.RandomRecords(List.copyOf(drawn)), Filter.And.EVERYTHING),
                 new Pipeline(stages)));
     }
 }

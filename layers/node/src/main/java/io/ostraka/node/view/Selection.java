@@ -110,7 +110,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** Removes collection scans under {@code notablescan}, unless the query wants every document. */
     private List<PlanNode> indexed(List<PlanNode> plans, ReadableCollection collection) {
         if (!context.limits().indexedOnly()
-                || query.filter().equals(Filter.EVERYTHING)
+                || query.filter().equals(Filter.And.EVERYTHING)
                 || collection.namespace().isSystem()
                 || OWN_DATABASES.contains(collection.namespace().database())) {
             return plans;

@@ -45,7 +45,7 @@ class CombinedEditTest {
     private static EditOutcome edit(TestMember test, UnaryOperator<RawDocument> change) {
         Operation operation = test.operation();
         Selection all =
-                Selection.of(FindQuery.of(Filter.EVERYTHING), test.member().context(operation::checkAlive));
+                Selection.of(FindQuery.of(Filter.And.EVERYTHING), test.member().context(operation::checkAlive));
         return test.member().editor().one(USERS, all, Edit.of(change, false), Optional.empty(), operation);
     }
 }

@@ -63,7 +63,7 @@ final class SmallHeapQueries {
         long count = 0;
         try (View view = test.member().view();
                 DocumentStream stream = pipeline.open(
-                        Selection.of(FindQuery.of(Filter.EVERYTHING), context)
+                        Selection.of(FindQuery.of(Filter.And.EVERYTHING), context)
                                 .open(view, view.catalog().get(TestMember.USERS))
                                 .documents(),
                         context)) {

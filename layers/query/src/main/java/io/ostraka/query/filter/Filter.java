@@ -10,11 +10,11 @@ import org.bson.BsonValue;
 
 /** A query filter: a closed set of records, immutable and valid. */
 public sealed interface Filter {
-    /** Matches every document. */
-    Filter EVERYTHING = new And(List.of());
-
     /** Every one matches; also when there is none. */
     record And(List<Filter> all) implements Filter {
+        /** Matches every document. In {@code Filter} itself, this constant could deadlock class initialization. */
+        public static final Filter EVERYTHING = new And(List.of());
+
         public And {
             all = List.copyOf(all);
         }

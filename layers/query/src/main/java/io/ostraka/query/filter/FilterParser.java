@@ -37,7 +37,7 @@ public final class FilterParser {
             "$alwaysFalse", (argument, _) -> always("$alwaysFalse", argument, false),
             "$alwaysTrue", (argument, _) -> always("$alwaysTrue", argument, true),
             "$and", (argument, within) -> new Filter.And(list("$and", argument, within)),
-            "$comment", (_, _) -> Filter.EVERYTHING,
+            "$comment", (_, _) -> Filter.And.EVERYTHING,
             "$expr", (argument, within) -> new Filter.Expr(within.variables().expression(argument), argument),
             "$jsonSchema", (argument, _) -> new Filter.Schema(SchemaParser.parse(argument), argument),
             "$nor", (argument, within) -> new Filter.Nor(list("$nor", argument, within)),

@@ -38,7 +38,7 @@ public final class Filters {
             case Filter.And(var all) -> conjunction(all);
             case Filter.Or(var any) -> disjunction(any);
             case Filter.Nor(var none) -> negation(disjunction(none));
-            case Filter.Always(var matches) -> matches ? Filter.EVERYTHING : NOTHING;
+            case Filter.Always(var matches) -> matches ? Filter.And.EVERYTHING : NOTHING;
             case Filter.Field(var path, ValueTest.AllOf(var all))
             when (long) all.size() * path.text().length() > MAX_REPEATED_PATH_LENGTH -> filter;
             case Filter.Field(var path, ValueTest.AllOf(var all))
@@ -70,7 +70,7 @@ public final class Filters {
         for (Filter part : any) {
             Filter normal = normalize(part);
             if (normal.isEverything()) {
-                return Filter.EVERYTHING;
+                return Filter.And.EVERYTHING;
             }
             if (normal instanceof Filter.Or(var branches)) {
                 flat.addAll(branches);
@@ -87,7 +87,7 @@ public final class Filters {
 
     private static Filter negation(Filter normal) {
         return switch (normal) {
-            case Filter.Always _ -> Filter.EVERYTHING;
+            case Filter.Always _ -> Filter.And.EVERYTHING;
             case Filter.Or(var any) ->
                 and(any.stream()
                         .flatMap(branch -> conjuncts(negation(branch)).stream())

@@ -122,7 +122,7 @@ public final class TextFilters {
                         .map(TextFilters::rest)
                         .filter(part -> !part.isEverything())
                         .toList());
-            case Filter.Text _ -> Filter.EVERYTHING;
+            case Filter.Text _ -> Filter.And.EVERYTHING;
             case Filter.Or _, Filter.Nor _, Filter.Field _, Filter.Expr _, Filter.Schema _, Filter.Always _ -> filter;
         };
     }

@@ -72,7 +72,7 @@ final class FieldPositions {
             Projection original = project.projection();
             Projection projection =
                     new Projection(original.mode(), forLayout(original.root(), document), original.source());
-            order = Projector.of(projection, Filter.EVERYTHING, context).apply(layout);
+            order = Projector.of(projection, Filter.And.EVERYTHING, context).apply(layout);
         } else if (stage instanceof Stage.ReplaceRoot replace
                 && layoutOf(replace.newRoot()) instanceof BsonDocument root) {
             order = RawDocument.of(root);

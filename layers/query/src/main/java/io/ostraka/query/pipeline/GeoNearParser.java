@@ -92,7 +92,7 @@ final class GeoNearParser {
 
     private static Filter query(BsonValue value, Variables variables) {
         if (value == null) {
-            return Filter.EVERYTHING;
+            return Filter.And.EVERYTHING;
         }
         if (!value.isDocument()) {
             throw TYPE_MISMATCH.because("$geoNear requires the 'query' option to be an object");

@@ -57,7 +57,7 @@ final class StageStreams {
                 yield filtering(input, test, context);
             }
             case Stage.Project project -> {
-                Projector projector = Projector.of(project.projection(), Filter.EVERYTHING, context);
+                Projector projector = Projector.of(project.projection(), Filter.And.EVERYTHING, context);
                 yield mapping(input, projector::apply);
             }
             case Stage.ReplaceRoot root -> mapping(input, document -> newRoot(root, document, context));

@@ -74,7 +74,7 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
 
     /** The walk itself. */
     PlanNode scan(boolean covered) {
-        return scan(covered, Filter.EVERYTHING);
+        return scan(covered, Filter.And.EVERYTHING);
     }
 
     PlanNode scan(boolean covered, Filter keyFilter) {

@@ -79,7 +79,7 @@ final class UnionPlans {
 
     private static PlanNode records(List<Scan> scans, boolean filtered) {
         return new PlanNode.Or(scans.stream()
-                .map(scan -> scan.candidate.scan(false, filtered ? scan.rest.onKeys() : Filter.EVERYTHING))
+                .map(scan -> scan.candidate.scan(false, filtered ? scan.rest.onKeys() : Filter.And.EVERYTHING))
                 .toList());
     }
 

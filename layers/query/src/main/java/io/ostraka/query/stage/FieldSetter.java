@@ -61,6 +61,6 @@ public final class FieldSetter {
         }
         BsonDocument fields = new BsonDocument(path.text(), new BsonDocument("$literal", value));
         Projection adding = Projection.parseAddFields("$addFields", fields, Variables.NONE);
-        return Projector.of(adding, Filter.EVERYTHING, context).apply(document);
+        return Projector.of(adding, Filter.And.EVERYTHING, context).apply(document);
     }
 }

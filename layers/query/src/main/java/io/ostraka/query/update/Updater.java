@@ -233,7 +233,7 @@ public final class Updater {
         UpdateMemory memory = new UpdateMemory();
         Set<String> touched = touched(operators);
         BsonDocument changing = decoded(document, touched, memory);
-        UpdatePath paths = new UpdatePath(insert ? Filter.EVERYTHING : query, arrayFilters, context.run(), memory);
+        UpdatePath paths = new UpdatePath(insert ? Filter.And.EVERYTHING : query, arrayFilters, context.run(), memory);
         Modifying modifying = new Modifying(context.run(), insert, memory);
         for (Update.Change change : paths.resolve(operators.changes(), document, changing)) {
             modifying.apply(change.modifier(), new Place(changing, change.path(), memory), changing);

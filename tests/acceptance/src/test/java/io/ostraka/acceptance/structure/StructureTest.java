@@ -2,9 +2,12 @@ package io.ostraka.acceptance.structure;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ostraka.acceptance.support.Modules;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Rules about classes; Maven holds the arrows between modules. */
@@ -39,12 +43,35 @@ class StructureTest {
     private static final String CHECKED =
             "core query wire command security storage replication node sharding router lab-core console server lab backup sync junit";
 
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .importPaths(Stream.of(CHECKED.split(" "))
+                    .map(module -> Path.of(Modules.directory(module), "target", "classes"))
+                    .toList());
+
+    /** Two threads deadlock if one starts to initialize the type and the other its subtype. */
+    @Test
+    void noStaticInitializerUsesItsOwnSubtype() {
+        assertThat(CLASSES.stream()
+                        .filter(StructureTest::isInitializedBeforeSubtypes)
+                        .flatMap(type -> type.getStaticInitializer().stream())
+                        .flatMap(initializer -> initializer.getAccessesFromSelf().stream())
+                        .filter(access -> !access.getTargetOwner().isAnonymousClass()
+                                && !access.getTargetOwner().equals(access.getOriginOwner())
+                                && access.getTargetOwner()
+                                        .isAssignableTo(access.getOriginOwner().getName()))
+                        .map(access -> access.getDescription()))
+                .isEmpty();
+    }
+
+    private static boolean isInitializedBeforeSubtypes(JavaClass type) {
+        return !type.isInterface()
+                || type.getMethods().stream()
+                        .anyMatch(method -> !method.getModifiers().contains(JavaModifier.ABSTRACT)
+                                && !method.getModifiers().contains(JavaModifier.STATIC));
+    }
+
     @TestFactory
     Stream<DynamicTest> rules() {
-        JavaClasses classes = new ClassFileImporter()
-                .importPaths(Stream.of(CHECKED.split(" "))
-                        .map(module -> Path.of(Modules.directory(module), "target", "classes"))
-                        .toList());
         Stream<DynamicTest> reach = Stream.of(
                         only("org.rocksdb..", "io.ostraka.storage.."),
                         only("org.apache.ratis..", "io.ostraka.replication.raft.."),
@@ -91,12 +118,12 @@ class StructureTest {
                         only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
                         only("org.snakeyaml..", "io.ostraka.server.options.."),
                         only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))
-                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
         Stream<DynamicTest> cycles = Stream.of(MODULES)
                 .map(module -> slices().matching("io.ostraka." + module + ".(*)..")
                         .should()
                         .beFreeOfCycles())
-                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
         ArchRule writers = noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -112,7 +139,7 @@ class StructureTest {
                         reach,
                         cycles,
                         Stream.of(writers, memberIsNotAServiceLocator(), requirementsAreDeclaredOnce())
-                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes))))
+                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES))))
                 .flatMap(rules -> rules);
     }
 

@@ -80,7 +80,7 @@ public final class Validation {
     /** Reads a collection such as the oplog, whose documents are generated and which has no indexes or checksums. */
     private void scanGenerated(ShownCollection generated) {
         try (Source.Walk<Source.Stored> walk =
-                generated.source(view, Filter.EVERYTHING).records(false)) {
+                generated.source(view, Filter.And.EVERYTHING).records(false)) {
             for (Source.Stored stored = walk.next(); stored != null; stored = walk.next()) {
                 operation.checkAlive();
                 records++;
