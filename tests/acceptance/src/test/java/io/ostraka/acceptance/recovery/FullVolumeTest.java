@@ -150,10 +150,13 @@ class FullVolumeTest {
             try {
                 awaitPrimary(second);
                 MongoCollection<Document> data = second.getDatabase("d").getCollection("c");
-                // A new primary has no limit until the first report arrives.
-                Awaiting.await(() -> !acceptsInserts(data));
-                assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("on " + small);
+                // The small member frees space by truncating its log, so even the whole delete can fit.
+                takeSpace(volumes.get(2));
+                assertThatThrownBy(() -> insert(data, 500)).hasMessageContaining("on " + small);
+                deleteWhileAllowed(() -> data.deleteMany(new Document()));
                 data.drop();
+                Awaiting.await(
+                        () -> third.getDatabase("d").listCollectionNames().first() == null);
             } finally {
                 processes.getFirst().kill();
             }
@@ -440,7 +443,7 @@ class FullVolumeTest {
     private static Path takeSpace(Path volume) throws IOException {
         Path filler = volume.resolve("filler");
         byte[] block = new byte[1 << 20];
-        try (OutputStream out = Files.newOutputStream(filler)) {
+        try (OutputStream out = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (volume.toFile().getUsableSpace() > LEFT_BYTES) {
                 out.write(block);
             }
