@@ -40,10 +40,10 @@ public final class MemberDisks {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Applies while the majority lacks space, and during bulk deletions, which count at their worst until a poll. */
+    /** Applies while the majority lacks space, and during bulk writes, which count at their worst until a poll. */
     private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private static final long BULK_DELETION_BYTES = 1 << 20;
+    private static final long BULK_WRITE_BYTES = 1 << 20;
 
     private final ReplicaSet set;
     private final DiskReserve reserve;
@@ -121,7 +121,7 @@ public final class MemberDisks {
                             .toList(),
                     Math.min(others.size() + 1, active.size()) / 2);
             operation.sleep(FAST_POLL_INTERVAL);
-            if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_DELETION_BYTES) {
+            if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_WRITE_BYTES) {
                 return;
             }
         }

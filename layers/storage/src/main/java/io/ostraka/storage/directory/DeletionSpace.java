@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps deletions, which take disk space until they are compacted, from using the space that a drop needs on the primary
- * and on a majority. Thread-safe.
+ * and on a majority. Other writes count against the headroom of the secondaries too. Thread-safe.
  */
 @NullMarked
 public final class DeletionSpace {
@@ -43,12 +43,12 @@ public final class DeletionSpace {
         this.freeAfterFlush = freeAfterFlush;
     }
 
-    /** Returns the total size of the deletions admitted so far. */
+    /** Returns the total size of the writes admitted so far. */
     public long admittedBytes() {
         return admittedBytes.get();
     }
 
-    /** Limits deletions to what fits on the {@code needed} secondaries that have the most headroom left. */
+    /** Limits writes to what fits on the {@code needed} secondaries that have the most headroom left. */
     public void limitBy(List<Headroom> secondaries, int needed) {
         long admitted = admittedBytes.get();
         Comparator<Headroom> byRemaining = Comparator.comparingLong(
@@ -63,20 +63,25 @@ public final class DeletionSpace {
         long margin = Math.clamp(
                 Math.min(MARGIN_KEYS * bytes / keys, MARGIN_FACTOR * bytes), MIN_MARGIN_BYTES, MAX_MARGIN_BYTES);
         if (usesReserve) {
-            check("the primary", DiskReserve.COPIES * pendingBytes + margin, freeAfterFlush.getAsLong());
+            check("delete", "the primary", DiskReserve.COPIES * pendingBytes + margin, freeAfterFlush.getAsLong());
         }
+        admitOnSecondary("delete", bytes, pendingBytes, margin);
+    }
+
+    /** Throws OutOfDiskSpace unless a write fits on the limiting secondary, with the writes since its last report. */
+    void admitOnSecondary(String operation, long bytes, long pendingBytes, long margin) {
         secondary.ifPresent(headroom -> {
             long unreported = Math.max(pendingBytes, admittedBytes.get() - headroom.admittedBefore() + bytes);
-            check(headroom.host(), DiskReserve.COPIES * unreported + margin, headroom.bytes());
+            check(operation, headroom.host(), DiskReserve.COPIES * unreported + margin, headroom.bytes());
         });
         admittedBytes.addAndGet(bytes);
     }
 
-    private static void check(String member, long needed, long available) {
+    private static void check(String operation, String member, long needed, long available) {
         if (available < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "The delete needs %d bytes of free disk space on %s, but only %d are available. Retry after compaction has freed space, drop a collection or index, or enlarge the volume.",
-                    needed, member, Math.max(0, available));
+                    "The %s needs %d bytes of free disk space on %s, but only %d are available. Retry after compaction has freed space, drop a collection or index, or enlarge the volume.",
+                    operation, needed, member, Math.max(0, available));
         }
     }
 }

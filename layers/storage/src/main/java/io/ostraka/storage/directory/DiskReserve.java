@@ -26,6 +26,9 @@ public final class DiskReserve {
     /** Smaller writes fit in the reserve, and skip the sum over all members of the process. */
     private static final long LARGE_WRITE_BYTES = 256 << 10;
 
+    /** Covers writes that were admitted before a secondary reported, but had not reached it. */
+    private static final long BURST_MARGIN_BYTES = 64 << 20;
+
     private final LongSupplier freeBytes;
     private final DeletionSpace deletions;
     private final LongSupplier workingBytes;
@@ -137,14 +140,14 @@ public final class DiskReserve {
     public void admit(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         check();
-        checkFits(pendingBytes, "write less at once");
+        checkFits(bytes, pendingBytes, "write less at once");
     }
 
     /** Admits a deletion that stores pre-images, or throws OutOfDiskSpace. It may use half of the reserve. */
     public void admitPreImages(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         var _ = sample();
-        checkFits(pendingBytes, "disable changeStreamPreAndPostImages before deleting");
+        checkFits(bytes, pendingBytes, "disable changeStreamPreAndPostImages before deleting");
     }
 
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
@@ -157,7 +160,7 @@ public final class DiskReserve {
         return deletions;
     }
 
-    private void checkFits(long pendingBytes, String alternative) {
+    private void checkFits(long bytes, long pendingBytes, String alternative) {
         long shared = pendingBytes < LARGE_WRITE_BYTES ? 0 : processPendingBytes.getAsLong();
         long needed = COPIES * Math.max(pendingBytes, shared) + bytes() / 2;
         if (sample.freeBytes() < needed) {
@@ -171,6 +174,8 @@ public final class DiskReserve {
                     "Pending writes total %d bytes, but the disk of %s has room for only %d. Free some space, or %s.",
                     pendingBytes, limit.host(), limit.bytes(), alternative);
         }
+        // A burst can use up the whole reserve of a secondary between two of its reports.
+        deletions.admitOnSecondary("write", bytes, pendingBytes, Math.min(configuredBytes / 4, BURST_MARGIN_BYTES));
     }
 
     /** Throws OutOfDiskSpace if no write would be admitted. */

@@ -58,6 +58,19 @@ class DeletionSpaceTest {
     }
 
     @Test
+    void aBurstOfInsertsCountsAgainstASecondaryUntilItReportsAgain() {
+        DiskReserve reserve = new DiskReserve(() -> 1L << 40, 256 * MB, Clock.SYSTEM);
+        reserve.deletions().limitBy(List.of(new Headroom("b:27017", 320 * MB, 0)), 1);
+        for (int i = 0; i < 6; i++) {
+            reserve.admit(8 * MB, 8 * MB);
+        }
+        assertThatThrownBy(() -> reserve.admit(8 * MB, 8 * MB)).hasMessageContaining("on b:27017");
+
+        reserve.deletions().limitBy(List.of(new Headroom("b:27017", 280 * MB, 48 * MB)), 1);
+        reserve.admit(8 * MB, 8 * MB);
+    }
+
+    @Test
     void aLargeDeletionIsCheckedAboveTheReserve() {
         DiskReserve reserve = new DiskReserve(() -> 290 * MB, 256 * MB, Clock.SYSTEM);
         reserve.admitDeletion(400, 20 * MB, 20 * MB);
