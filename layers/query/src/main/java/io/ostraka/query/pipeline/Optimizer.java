@@ -41,8 +41,11 @@ final class Optimizer {
     /** A sort for more documents stays behind a projection, which can make them much smaller. */
     private static final int MAX_EARLY_SORT = 1_000;
 
-    private static final List<BsonValue> NOT_UNWOUND = List.copyOf(
-            BsonArray.parse("[{$size: 0}, {$exists: false}, {$type: ['null', 'undefined'], $not: {$type: 'array'}}]"));
+    // BsonArray.parse can deadlock with the first BsonDocument.parse, because their codecs initialize each other.
+    private static final List<BsonValue> NOT_UNWOUND = List.of(
+            BsonDocument.parse("{$size: 0}"),
+            BsonDocument.parse("{$exists: false}"),
+            BsonDocument.parse("{$type: ['null', 'undefined'], $not: {$type: 'array'}}"));
 
     private record Placed(int position, BsonDocument condition) {}
 
