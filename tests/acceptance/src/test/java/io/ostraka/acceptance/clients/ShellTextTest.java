@@ -23,6 +23,8 @@ class ShellTextTest {
     /** Patterns of what differs between runs, and what stands for it. */
     private static final List<Map.Entry<String, String>> MASKS = List.of(
             Map.entry("ObjectId\\('[0-9a-f]{24}'\\)", "ObjectId('#')"),
+            // A router sends the ID only once it has loaded the shard's binding.
+            Map.entry(", setId: ObjectId\\('#'\\)", ""),
             Map.entry("UUID\\('[0-9a-f-]{36}'\\)", "UUID('#')"),
             Map.entry("Timestamp\\(\\{ t: \\d{6,}, i: \\d+ \\}\\)", "Timestamp(#)"),
             Map.entry("ISODate\\('[^']*'\\)", "ISODate('#')"),
