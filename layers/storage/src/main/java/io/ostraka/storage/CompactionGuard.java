@@ -3,6 +3,7 @@ package io.ostraka.storage;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.ColumnFamilyHandle;
@@ -16,6 +17,7 @@ final class CompactionGuard {
     private static final long MARGIN_BYTES = 2 * StoreFiles.MIN_FREE_BYTES;
 
     private final long maxOutputBytes;
+    private final AtomicLong incomingBytes = new AtomicLong();
     private volatile long outputBytes;
     private volatile boolean active;
     private boolean paused;
@@ -38,12 +40,17 @@ final class CompactionGuard {
         return paused;
     }
 
+    /** Makes the next {@link #check} leave room for a replicated write, which could otherwise wait forever. */
+    void leaveRoomFor(long bytes) {
+        incomingBytes.accumulateAndGet(bytes, Math::max);
+    }
+
     /** Pauses or resumes compaction, given the free space that flushes and manual compactions do not need. */
     synchronized void check(StoreHandles store, LongSupplier spareBytes) throws RocksDBException {
         // The families are flushed together, so they become due together, and a checkpoint can keep all their inputs.
         outputBytes =
                 Math.min(maxOutputBytes, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
-        boolean pause = spareBytes.getAsLong() < outputBytes + MARGIN_BYTES;
+        boolean pause = spareBytes.getAsLong() - incomingBytes.getAndSet(0) < outputBytes + MARGIN_BYTES;
         if (pause != paused) {
             for (ColumnFamilyHandle family : store.handles().values()) {
                 store.database()

@@ -266,7 +266,11 @@ public final class StoreFiles {
 
     /** Whether the disk can take another batch, {@code extraBytes} and a flush, besides the output of compactions. Takes no lock. */
     public boolean hasRoom(long extraBytes) {
-        long spare = replicationHeadroom() - extraBytes;
+        return hasRoom(extraBytes, replicationHeadroom());
+    }
+
+    boolean hasRoom(long extraBytes, long headroomBytes) {
+        long spare = headroomBytes - extraBytes;
         boolean room = spare >= 0;
         if (hadRoom.getAndSet(room) && !room) {
             LogEvent.log(
@@ -274,6 +278,9 @@ public final class StoreFiles {
                     20_000_909,
                     "The disk of {directory} is full. As a secondary, this member pauses replication until space is freed",
                     directory());
+        }
+        if (room) {
+            engine.compactionGuard().leaveRoomFor(extraBytes);
         }
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }

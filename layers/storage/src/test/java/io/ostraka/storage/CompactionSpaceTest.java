@@ -108,6 +108,32 @@ class CompactionSpaceTest {
     }
 
     @Test
+    void automaticCompactionPausesForAReplicatedWriteIfBothDoNotFit(@TempDir Path directory) {
+        long free = 70 << 20;
+        long headroom = free - StoreFiles.MIN_FREE_BYTES;
+        long incoming = 48 << 20;
+        byte[] value = new byte[10 << 20];
+        new Random(1).nextBytes(value);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory, resources);
+                Batch batch = engine.batch()) {
+            new RecordStore(1).put(batch, RecordId.of(1), value);
+            engine.writeUnlogged(batch);
+            engine.flush();
+            engine.tuneCompaction(free);
+            assertThat(engine.files().hasRoom(incoming, headroom)).isFalse();
+
+            engine.tuneCompaction(free);
+            assertThat(engine.files().hasRoom(incoming, headroom)).isTrue();
+            engine.tuneCompaction(free);
+            assertThat(engine.compactionGuard().isPaused()).isTrue();
+
+            engine.tuneCompaction(free);
+            assertThat(engine.compactionGuard().isPaused()).isFalse();
+        }
+    }
+
+    @Test
     void automaticCompactionPausesForAManualOneIfBothDoNotFit(@TempDir Path directory) {
         long free = 52 << 20;
         RecordStore records = new RecordStore(1);
