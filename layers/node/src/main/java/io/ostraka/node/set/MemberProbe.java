@@ -60,6 +60,10 @@ record MemberProbe(String host, BsonDocument status) {
         ReplicaSet.Parts parts = set.parts();
         BsonTimestamp time = new BsonTimestamp(parts.views().time());
         MemberState state = set.state();
+        long unappliedBytes = set.raft()
+                .filter(raft -> !raft.hasEnded())
+                .map(RaftGroup::unappliedBytes)
+                .orElse(0L);
         BsonDocument about = new BsonDocument("set", new BsonString(parts.name()))
                 .append("id", new BsonString(parts.self().toString()))
                 .append("state", new BsonInt32(state.number()))
@@ -95,7 +99,7 @@ record MemberProbe(String host, BsonDocument status) {
                         new BsonInt64(parts.reserve().capacityBytes()))
                 .append(
                         MemberDisks.HEADROOM_FIELD,
-                        new BsonInt64(parts.engine().files().replicationHeadroom()))
+                        new BsonInt64(parts.engine().files().replicationHeadroom() - unappliedBytes))
                 .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
                 .append(DAMAGED, BsonBoolean.valueOf(parts.engine().damage().isPresent()))
                 .append("locked", BsonBoolean.valueOf(parts.engine().files().isFrozen()))

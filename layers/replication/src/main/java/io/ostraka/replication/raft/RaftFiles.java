@@ -97,7 +97,7 @@ public final class RaftFiles {
                     .mapToLong(data -> RaftEntry.extraDiskBytes(data.asReadOnlyByteBuffer()))
                     .max()
                     .orElse(0);
-            extraBytes = incoming + RaftEntry.APPLIED_COPIES * backlog.growthBytes(appliedIndex, commitIndex);
+            extraBytes = incoming + unappliedBytes(appliedIndex, commitIndex);
         }
         boolean accepted = acceptsEntries();
         if (accepted) {
@@ -105,6 +105,10 @@ public final class RaftFiles {
             entries.forEach(entry -> backlog.add(entry.getIndex(), RaftEntry.appliedBytes(entry)));
         }
         return accepted;
+    }
+
+    long unappliedBytes(long appliedIndex, long lastIndex) {
+        return RaftEntry.APPLIED_COPIES * backlog.growthBytes(appliedIndex, lastIndex);
     }
 
     /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */
