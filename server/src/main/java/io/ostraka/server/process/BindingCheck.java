@@ -83,7 +83,7 @@ final class BindingCheck {
     /** Checks a request of the cluster. Until the config servers reply, a router's copy of the binding decides. */
     void enforce(RawDocument request) {
         enforce();
-        RawCursor protocol = state.get() == State.ACCEPTED ? null : request.find("$ostraka");
+        RawCursor protocol = state.get() == State.UNCONFIRMED ? request.find("$ostraka") : null;
         if (protocol != null
                 && protocol.document().get(ClusterProtocol.REPLICA_SET_ID) instanceof BsonObjectId bound
                 && set.config()
