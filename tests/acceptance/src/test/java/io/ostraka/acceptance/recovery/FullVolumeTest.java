@@ -98,8 +98,11 @@ class FullVolumeTest {
 
             long stored = data.estimatedDocumentCount();
             deleteWhileAllowed(() -> data.deleteMany(new Document()));
-            deleteWhileAllowed(() -> data.deleteOne(new Document()));
-            assertThat(data.estimatedDocumentCount()).isLessThan(stored);
+            // A running compaction can take the remaining space for a while.
+            Awaiting.await(() -> {
+                deleteWhileAllowed(() -> data.deleteOne(new Document()));
+                return data.estimatedDocumentCount() < stored;
+            });
 
             data.drop();
             for (Path filler : fillers) {
