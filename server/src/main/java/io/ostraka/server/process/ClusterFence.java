@@ -88,6 +88,7 @@ final class ClusterFence {
     }
 
     private void check(String command, Operation operation) {
+        checkAddressee(operation);
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
             binding.ifPresent(check -> check.enforce(operation.request()));
@@ -95,7 +96,6 @@ final class ClusterFence {
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()
                 || (kind == MemberProcess.Kind.SHARD && UNVERSIONED_READS.contains(command));
-        checkAddressee(operation);
         if (FOR_PRIMARY.contains(command) && set.group().leadership().isEmpty()) {
             throw set.notPrimary();
         }
