@@ -3,7 +3,7 @@ package io.ostraka.node.set;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import io.ostraka.storage.directory.DeletionSpace.Headroom;
+import io.ostraka.storage.directory.SecondaryHeadroom.Headroom;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.DiskReserve.Capacity;
 import java.time.Duration;
@@ -110,7 +110,7 @@ public final class MemberDisks {
             return;
         }
         List<String> others = otherVoterHosts();
-        long admitted = reserve.deletions().admittedBytes();
+        long admitted = reserve.secondaries().admittedBytes();
         poll(others, admitted);
         for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
             // A member in initial sync is configured to vote, but is not part of the majority yet.
@@ -121,7 +121,7 @@ public final class MemberDisks {
                             .toList(),
                     Math.min(others.size() + 1, active.size()) / 2);
             operation.sleep(FAST_POLL_INTERVAL);
-            if (!enough || reserve.deletions().admittedBytes() - admitted >= BULK_WRITE_BYTES) {
+            if (!enough || reserve.secondaries().admittedBytes() - admitted >= BULK_WRITE_BYTES) {
                 return;
             }
         }
@@ -194,7 +194,7 @@ public final class MemberDisks {
                 .limit(needed)
                 .min(bySize)
                 .orElse(Capacity.UNLIMITED));
-        reserve.deletions().limitBy(secondaries.stream().map(Report::headroom).toList(), needed);
+        reserve.secondaries().limitBy(secondaries.stream().map(Report::headroom).toList(), needed);
         return enough;
     }
 

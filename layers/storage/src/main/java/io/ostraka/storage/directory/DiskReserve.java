@@ -30,7 +30,8 @@ public final class DiskReserve {
     private static final long BURST_MARGIN_BYTES = 64 << 20;
 
     private final LongSupplier freeBytes;
-    private final DeletionSpace deletions;
+    private final LongSupplier freeAfterFlush;
+private final SecondaryHeadroom secondaries = new SecondaryHeadroom();
     private final LongSupplier workingBytes;
     private final Clock clock;
     private final AtomicLong admittedBytes = new AtomicLong();
@@ -63,7 +64,7 @@ public final class DiskReserve {
             long configuredBytes,
             Clock clock) {
         this.freeBytes = freeBytes;
-        deletions = new DeletionSpace(freeAfterFlush);
+        this.freeAfterFlush = freeAfterFlush;
         this.workingBytes = workingBytes;
         this.configuredBytes = configuredBytes;
         this.clock = clock;
@@ -153,12 +154,21 @@ public final class DiskReserve {
     /** Admits a deletion, or throws OutOfDiskSpace. Its oplog entries and deleted keys may use nearly all of the reserve. */
     public void admitDeletion(int keys, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
-        deletions.admit(keys, bytes, pendingBytes, spareBytes() < COPIES * pendingBytes);
+        long margin = DeletionMargin.bytes(keys, bytes);
+if (spareBytes() < COPIES * pendingBytes) { checkAvailable("delete", "the primary", COPIES * pendingBytes + margin, freeAfterFlush.getAsLong()); }
+secondaries.admit("delete", bytes, pendingBytes, margin);
+}
+
+public SecondaryHeadroom secondaries() { return secondaries; }
+
+    static void checkAvailable(String operation, String member, long needed, long available) {
+        if (available < needed) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "The %s needs %d bytes of free disk space on %s, but only %d are available. Retry after compaction has freed space, drop a collection or index, or enlarge the volume.",
+                    operation, needed, member, Math.max(0, available));
+        }
     }
 
-    public DeletionSpace deletions() {
-        return deletions;
-    }
 
     private void checkFits(long bytes, long pendingBytes, String alternative) {
         long shared = pendingBytes < LARGE_WRITE_BYTES ? 0 : processPendingBytes.getAsLong();
@@ -175,7 +185,7 @@ public final class DiskReserve {
                     pendingBytes, limit.host(), limit.bytes(), alternative);
         }
         // A burst can use up the whole reserve of a secondary between two of its reports.
-        deletions.admitOnSecondary("write", bytes, pendingBytes, Math.min(configuredBytes / 4, BURST_MARGIN_BYTES));
+        secondaries.admit("write", bytes, pendingBytes, Math.min(configuredBytes / 4, BURST_MARGIN_BYTES));
     }
 
     /** Throws OutOfDiskSpace if no write would be admitted. */
