@@ -194,7 +194,7 @@ final class CheckpointSender {
                 appender.onFollowerTerm(reply.getTerm());
                 throw new IOException("The follower replied " + reply.getResult());
             }
-            appender.recordReply(/* accepted= */ true);
+            appender.recordReply(/* advanced= */ true);
             context.retention().syncing(appender.getFollowerId().toString(), checkpoint.getIndex());
             if (!started) {
                 started = true;

@@ -110,7 +110,8 @@ final class EntrySender {
         } catch (IOException e) {
             throw new CompletionException(e);
         }
-        appender.recordReply(reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS);
+        appender.recordReply(
+                reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS || reply.getNextIndex() != first);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
             // An empty request does not wait for a sync, but committed entries are synced.
             follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));

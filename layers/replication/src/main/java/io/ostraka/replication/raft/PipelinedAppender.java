@@ -48,7 +48,7 @@ final class PipelinedAppender implements LogAppender {
     private final Semaphore work = new Semaphore(0);
     private volatile @Nullable FollowerChannel channel;
 
-    /** False from a failure of the channel until its next reply. On a slow link, the first reply can take minutes. */
+    /** False from a failure or a declined request until one advances. On a slow link, the first reply can take minutes. */
     private volatile boolean progressing = true;
 
     private volatile boolean refused;
@@ -209,10 +209,10 @@ final class PipelinedAppender implements LogAppender {
         }
     }
 
-    /** Records a reply on the channel. */
-    void recordReply(boolean accepted) {
-        progressing = true;
-        replied(accepted);
+    /** Records a reply on the channel, and whether it advanced replication or the search for a matching entry. */
+    void recordReply(boolean advanced) {
+        progressing = advanced;
+        replied(advanced);
     }
 
     private void replied(boolean accepted) {
