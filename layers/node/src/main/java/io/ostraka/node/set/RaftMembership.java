@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 final class RaftMembership {
     private static final long JOIN_MILLIS = 60_000;
     private static final long MAX_SYNC_SILENCE_MILLIS = 30_000;
+    private static final long STORE_ADDRESSES_MILLIS = 60_000;
     private static final int PRIORITY_SCALE = 1000;
 
     private final ReplicaSet set;
@@ -72,9 +74,14 @@ final class RaftMembership {
      */
     void storeAddressesOfRemoved(KnownSet before, KnownSet after, Operation operation) {
         Optional<RaftGroup> raft = set.raft();
+        Deadline deadline = Deadline.in(operation.deadline().clock(), STORE_ADDRESSES_MILLIS);
         while (raft.isPresent()
                 && set.group().leadership().isPresent()
                 && removesMovedVoter(raft.get(), before, after)) {
+            if (deadline.hasPassed()) {
+                throw OPERATION_FAILED.because(
+                        "Cannot remove a member that has changed its address: another change of members or of the primary is still running. The configuration is unchanged. Retry later.");
+            }
             lockBeforeInitialSync(operation);
             try {
                 // Ratis ignores a change of only addresses. Following the configuration restores the priority.
