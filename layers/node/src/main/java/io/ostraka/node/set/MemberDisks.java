@@ -3,9 +3,9 @@ package io.ostraka.node.set;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import io.ostraka.storage.directory.SecondaryHeadroom.Headroom;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.DiskReserve.Capacity;
+import io.ostraka.storage.directory.SecondaryHeadroom.Headroom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,13 +53,13 @@ public final class MemberDisks {
     /** The last result by host: absent before the first one, and empty for an unreachable member. */
     private final Map<String, Optional<Report>> reports = new ConcurrentHashMap<>();
 
-    private record Report(MemberProbe probe, long admittedBefore) {
+    private record Report(MemberProbe probe, long admittedBefore, long catchUpBytes) {
         Capacity capacity() {
             return new Capacity(probe.host(), bytes(CAPACITY_FIELD));
         }
 
         Headroom headroom() {
-            return new Headroom(probe.host(), bytes(HEADROOM_FIELD), admittedBefore);
+            return new Headroom(probe.host(), bytes(HEADROOM_FIELD) - catchUpBytes, admittedBefore);
         }
 
         boolean isFull() {
@@ -160,21 +160,38 @@ public final class MemberDisks {
     }
 
     private void request(String host, long admitted) {
+        // Read before the request, so that a member that keeps up has nothing to catch up on.
+        long commitIndex = runningGroup().map(RaftGroup::commitIndex).orElse(0L);
         // A request for a configured member also tells an emptied process that this replica set counts on it.
         Optional<MemberProbe> probe = set.config()
                 .flatMap(config -> config.member(host))
                 .map(member -> set.about(member, operation).map(status -> new MemberProbe(host, status)))
                 .orElseGet(() -> MemberProbe.of(set, host, operation));
-        reports.put(host, probe.map(found -> new Report(found, admitted)));
+        reports.put(host, probe.map(found -> new Report(found, admitted, catchUpBytes(found, commitIndex))));
+    }
+
+    /** A lagging member must store the committed writes first, if a failure makes the majority depend on it. */
+    private long catchUpBytes(MemberProbe probe, long commitIndex) {
+        return runningGroup()
+                .map(raft -> raft.files()
+                        .catchUpBytes(
+                                probe.logEndIndex().orElse(commitIndex),
+                                commitIndex,
+                                raft.logEnd().index()))
+                .orElse(0L);
+    }
+
+    private Optional<RaftGroup> runningGroup() {
+        return set.raft().filter(raft -> !raft.hasEnded());
     }
 
     private List<Report> lastReports(List<String> hosts) {
         reports.keySet().retainAll(hosts);
-        // A paused member has no space left to protect, so it must not fail writes just by replying first.
+        // The majority has committed without a paused or lagging member, which must not fail writes by replying first.
         boolean complete = reports.keySet().containsAll(hosts);
         return hosts.stream()
                 .flatMap(host -> reports.getOrDefault(host, Optional.empty()).stream())
-                .filter(report -> complete || !report.isPaused())
+                .filter(report -> complete || !(report.isPaused() || report.catchUpBytes() > 0))
                 .toList();
     }
 

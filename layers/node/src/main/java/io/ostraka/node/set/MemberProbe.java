@@ -9,6 +9,7 @@ import io.ostraka.replication.raft.RaftGroup;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
@@ -209,6 +210,11 @@ record MemberProbe(String host, BsonDocument status) {
         return status.isArray(LOG_END)
                 && status.isArray(MEMBERS)
                 && Arrays.compare(logEnd(), new long[] {position.term(), position.index()}) > 0;
+    }
+
+    /** Returns empty for an earlier release. */
+    OptionalLong logEndIndex() {
+        return status.isArray(LOG_END) ? OptionalLong.of(logEnd()[1]) : OptionalLong.empty();
     }
 
     private long[] logEnd() {

@@ -111,6 +111,25 @@ public final class RaftFiles {
         return RaftEntry.APPLIED_COPIES * backlog.growthBytes(appliedIndex, lastIndex);
     }
 
+    /**
+     * Estimates the disk space that a follower needs to store and apply the entries after its {@code followerIndex}, up to
+     * {@code commitIndex}. This member's log ends at {@code logEndIndex}.
+     */
+    public long catchUpBytes(long followerIndex, long commitIndex, long logEndIndex) {
+        if (followerIndex >= commitIndex) {
+            return 0;
+        }
+        try {
+            return (1 + RaftEntry.APPLIED_COPIES)
+                    * SegmentFile.list(group).stream()
+                            .mapToLong(segment -> segment.estimatedBytes(followerIndex, commitIndex, logEndIndex))
+                            .sum();
+        } catch (IOException e) {
+            LOG.debug("Cannot measure the Raft log", e);
+            return 0;
+        }
+    }
+
     /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */
     public synchronized boolean beginWrite() {
         writers += locked ? 0 : 1;

@@ -660,6 +660,10 @@ public final class RaftGroup implements ReplicaGroup {
         return files;
     }
 
+    public long commitIndex() {
+        return division().getRaftLog().getLastCommittedIndex();
+    }
+
     /** Returns the disk space that applying the entries received so far will take. */
     public long unappliedBytes() {
         return files.unappliedBytes(applier.getLastAppliedTermIndex().getIndex(), logEnd().index());

@@ -19,9 +19,12 @@ final class DeletionMargin {
 
     private static final long MAX_MARGIN_BYTES = 96 << 20;
 
-private DeletionMargin() {}
+    private DeletionMargin() {}
 
-static long bytes(int keys, long deletionBytes) {
-return Math.clamp(Math.min(MARGIN_KEYS * deletionBytes / keys, MARGIN_FACTOR * deletionBytes), MIN_MARGIN_BYTES, MAX_MARGIN_BYTES);
-}
+    static long bytes(int keys, long deletionBytes) {
+        return Math.clamp(
+                Math.min(MARGIN_KEYS * deletionBytes / keys, MARGIN_FACTOR * deletionBytes),
+                MIN_MARGIN_BYTES,
+                MAX_MARGIN_BYTES);
+    }
 }

@@ -31,7 +31,7 @@ public final class DiskReserve {
 
     private final LongSupplier freeBytes;
     private final LongSupplier freeAfterFlush;
-private final SecondaryHeadroom secondaries = new SecondaryHeadroom();
+    private final SecondaryHeadroom secondaries = new SecondaryHeadroom();
     private final LongSupplier workingBytes;
     private final Clock clock;
     private final AtomicLong admittedBytes = new AtomicLong();
@@ -155,11 +155,15 @@ private final SecondaryHeadroom secondaries = new SecondaryHeadroom();
     public void admitDeletion(int keys, long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         long margin = DeletionMargin.bytes(keys, bytes);
-if (spareBytes() < COPIES * pendingBytes) { checkAvailable("delete", "the primary", COPIES * pendingBytes + margin, freeAfterFlush.getAsLong()); }
-secondaries.admit("delete", bytes, pendingBytes, margin);
-}
+        if (spareBytes() < COPIES * pendingBytes) {
+            checkAvailable("delete", "the primary", COPIES * pendingBytes + margin, freeAfterFlush.getAsLong());
+        }
+        secondaries.admit("delete", bytes, pendingBytes, margin);
+    }
 
-public SecondaryHeadroom secondaries() { return secondaries; }
+    public SecondaryHeadroom secondaries() {
+        return secondaries;
+    }
 
     static void checkAvailable(String operation, String member, long needed, long available) {
         if (available < needed) {
@@ -168,7 +172,6 @@ public SecondaryHeadroom secondaries() { return secondaries; }
                     operation, needed, member, Math.max(0, available));
         }
     }
-
 
     private void checkFits(long bytes, long pendingBytes, String alternative) {
         long shared = pendingBytes < LARGE_WRITE_BYTES ? 0 : processPendingBytes.getAsLong();

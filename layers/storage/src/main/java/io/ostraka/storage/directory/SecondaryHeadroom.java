@@ -1,11 +1,9 @@
 package io.ostraka.storage.directory;
 
-import io.ostraka.core.error.ErrorCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Rejects writes that would pause a secondary that the majority needs, because it could not receive a drop. Thread-safe. */
@@ -20,8 +18,6 @@ public final class SecondaryHeadroom {
      * @param admittedBefore the {@link #admittedBytes} before the secondary was polled
      */
     public record Headroom(String host, long bytes, long admittedBefore) {}
-
-    
 
     /** Returns the total size of the writes admitted so far. */
     public long admittedBytes() {
@@ -39,16 +35,13 @@ public final class SecondaryHeadroom {
                 .min(byRemaining);
     }
 
-    
-
     /** Throws OutOfDiskSpace unless a write fits on the limiting secondary, with the writes since its last report. */
     void admit(String operation, long bytes, long pendingBytes, long margin) {
         secondary.ifPresent(headroom -> {
             long unreported = Math.max(pendingBytes, admittedBytes.get() - headroom.admittedBefore() + bytes);
-            DiskReserve.checkAvailable(operation, headroom.host(), DiskReserve.COPIES * unreported + margin, headroom.bytes());
+            DiskReserve.checkAvailable(
+                    operation, headroom.host(), DiskReserve.COPIES * unreported + margin, headroom.bytes());
         });
         admittedBytes.addAndGet(bytes);
     }
-
-    
 }

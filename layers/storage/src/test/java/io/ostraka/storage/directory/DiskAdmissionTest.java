@@ -40,7 +40,11 @@ class DiskAdmissionTest {
         reserve.admitDeletion(20_000, MB, MB);
         assertThatThrownBy(() -> reserve.admitDeletion(20_000, MB, MB)).hasMessageContaining("on b:27017");
 
-        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 11 * MB, reserve.secondaries().admittedBytes())), 1);
+        reserve.secondaries()
+                .limitBy(
+                        List.of(new Headroom(
+                                "b:27017", 11 * MB, reserve.secondaries().admittedBytes())),
+                        1);
         reserve.admitDeletion(20_000, MB, MB);
     }
 
@@ -78,5 +82,7 @@ class DiskAdmissionTest {
                 .hasMessageContaining("on the primary");
     }
 
-private static DiskReserve withFreeBytes(long bytes) { return new DiskReserve(() -> bytes, 256 * MB, Clock.SYSTEM); }
+    private static DiskReserve withFreeBytes(long bytes) {
+        return new DiskReserve(() -> bytes, 256 * MB, Clock.SYSTEM);
+    }
 }
