@@ -335,7 +335,7 @@ final class ForcedReconfiguration {
         return new KnownSet(present.config().setId().map(config::withSetId).orElse(config), ids);
     }
 
-    /** A crash before the first new configuration is stored continues as a {@link MajorityLossRecovery}. */
+    /** A crash before the old log is deleted continues as a {@link MajorityLossRecovery}. */
     private BsonDocument replaceGroup(KnownSet next) {
         if (!set.raft().equals(Optional.of(raft))) {
             throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
@@ -360,7 +360,7 @@ final class ForcedReconfiguration {
                                                 next.config().term()),
                                 self),
                         own);
-        MajorityLossRecovery.finish(set, own);
+        MajorityLossRecovery.deleteAppliedLog(set.parts().folder());
         set.changes().grow(next.config().term(), own);
         set.changes().store(next, own);
         running.values().stream()

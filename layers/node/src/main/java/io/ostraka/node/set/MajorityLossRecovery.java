@@ -90,20 +90,26 @@ final class MajorityLossRecovery {
         }
     }
 
-    /** Stores the new configuration. Must run before the member serves requests. */
+    /** Detaches the member under a new configuration. Idempotent. Must run before the member serves requests. */
     static void finish(ReplicaSet set, Operation operation) {
-        Path applied = set.parts().folder().resolve(APPLIED);
-        if (!Files.exists(applied)) {
+        Path member = set.parts().folder();
+        if (!Files.exists(member.resolve(APPLIED))) {
             return;
         }
-        set.known()
-                .filter(known ->
-                        set.group().isAlone() && !known.hasOnly(set.parts().self()))
-                .ifPresent(known ->
-                        set.identity().detach(set.identity().aloneHere(known.config()), known.config(), operation));
+        // A restored member has data, but no stored configuration.
+        boolean initiated = set.known().isPresent() || (set.parts().opening().waits() && set.hadData());
+        if (initiated && set.group().isAlone()) {
+            SetConfig original = set.config().orElseThrow();
+            set.identity().detach(set.identity().aloneHere(original), original, operation);
+        }
+        deleteAppliedLog(member);
+    }
+
+    /** Ends the recovery, once the new configuration is stored. */
+    static void deleteAppliedLog(Path member) {
         try {
-            Directories.delete(applied);
-            Durable.sync(set.parts().folder());
+            Directories.delete(member.resolve(APPLIED));
+            Durable.sync(member);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -112,6 +112,21 @@ class ClusterIdentityTest {
     }
 
     @Test
+    void aRecoveredCopyOfTheOnlyMemberIsDetachedAtTheOriginalAddress() throws IOException {
+        start(1, 1);
+        Node original = shard.getFirst();
+        Path image = LocalMembers.crashImage(original.process(), root.resolve("copy"));
+        data(client).insertMany(documents(100, 200, 1));
+        original.close();
+        Files.createDirectory(image.resolve("raft.recover"));
+        Node recovered = members.start(Kind.SHARD, image, original.process().port());
+        assertThatThrownBy(() -> data(client).countDocuments()).hasMessageContaining("detached");
+
+        addShard(recovered, "");
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+    }
+
+    @Test
     void aCopyIsNotFollowedButAMovedMemberIs() throws IOException {
         start(1, 1);
         Node original = shard.getFirst();
