@@ -211,7 +211,9 @@ public final class MemberDisks {
                 .limit(needed)
                 .min(bySize)
                 .orElse(Capacity.UNLIMITED));
-        reserve.secondaries().limitBy(secondaries.stream().map(Report::headroom).toList(), needed);
+        boolean lagging =
+                hosts(secondaries, report -> report.catchUpBytes() == 0).size() < needed;
+        reserve.secondaries().limitBy(secondaries.stream().map(Report::headroom).toList(), needed, lagging);
         return enough;
     }
 

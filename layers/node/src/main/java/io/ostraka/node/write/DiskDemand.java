@@ -47,6 +47,11 @@ final class DiskDemand {
         return addsUserData || (addsMetadata && !ofServer);
     }
 
+    /** Whether {@link #admit} can reject the changes. */
+    boolean needsSpace() {
+        return addsData() || addsPreImages || deletesUserData;
+    }
+
     /** Throws OutOfDiskSpace unless the changes fit. Drops and the server's own records always pass. */
     void admit(DiskReserve reserve, long bytes, long pendingBytes) {
         if (addsData()) {

@@ -14,6 +14,8 @@ import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.SecondaryHeadroom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,8 @@ import org.bson.BsonTimestamp;
 public final class Proposer {
     /** How long after the end of a leadership a client waits for what became of its write. */
     private static final long AFTER_LEADERSHIP_NANOS = 500_000_000;
+
+    private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ReplicaGroup group;
     private final HybridClock clock;
@@ -145,7 +149,7 @@ public final class Proposer {
 
     private CompletableFuture<Fate> submit(
             LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
-        enter(locks, operation, settled);
+        enter(locks, changes, operation, settled);
         operation.proposes();
         changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
@@ -229,13 +233,26 @@ public final class Proposer {
         }
     }
 
-    private void enter(LockSet locks, Operation operation, Consumer<Fate> settled) {
+    private void enter(LockSet locks, ChangeList changes, Operation operation, Consumer<Fate> settled) {
         try {
+            awaitCatchUp(locks.leadership(), changes, operation);
             gate.enter(locks.leadership(), operation);
         } catch (CommandException refused) {
             settled.accept(new Fate.Refused(refused));
             locks.close();
             throw refused;
+        }
+    }
+
+    /** Delays a write that may not fit on a lagging secondary. It could not commit before that member catches up anyway. */
+    private void awaitCatchUp(Leadership leadership, ChangeList changes, Operation operation) {
+        SecondaryHeadroom secondaries = reserve.secondaries();
+        if (secondaries.isCatchingUp()
+                && changes.disk().needsSpace()
+                && reserve.mustAwaitCatchUp(changes.diskBytes(), pendingDiskBytes() + changes.diskBytes())) {
+            while (secondaries.isCatchingUp() && !leadership.isOver()) {
+                operation.sleep(CATCH_UP_POLL_INTERVAL);
+            }
         }
     }
 

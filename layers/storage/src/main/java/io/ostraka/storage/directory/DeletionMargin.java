@@ -17,7 +17,7 @@ final class DeletionMargin {
     /** A little more than the smallest compaction needs. */
     private static final long MIN_MARGIN_BYTES = 5 << 20;
 
-    private static final long MAX_MARGIN_BYTES = 96 << 20;
+    static final long MAX_MARGIN_BYTES = 96 << 20;
 
     private DeletionMargin() {}
 

@@ -161,6 +161,11 @@ public final class DiskReserve {
         secondaries.admit("delete", bytes, pendingBytes, margin);
     }
 
+    /** Whether a write must wait for a lagging secondary before its admission. A full secondary fails it at once. */
+    public boolean mustAwaitCatchUp(long bytes, long pendingBytes) {
+        return fullMembers.isEmpty() && pausedMembers.isEmpty() && secondaries.mustAwaitCatchUp(bytes, pendingBytes);
+    }
+
     public SecondaryHeadroom secondaries() {
         return secondaries;
     }

@@ -1,5 +1,6 @@
 package io.ostraka.storage.directory;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.time.Clock;
@@ -80,6 +81,18 @@ class DiskAdmissionTest {
         reserve.admitDeletion(400, 20 * MB, 20 * MB);
         assertThatThrownBy(() -> reserve.admitDeletion(3_600, 180 * MB, 180 * MB))
                 .hasMessageContaining("on the primary");
+    }
+
+    @Test
+    void onlyAWriteThatMayNotFitWaitsForALaggingSecondary() {
+        SecondaryHeadroom secondaries = new SecondaryHeadroom();
+        List<Headroom> reports = List.of(new Headroom("b:27017", 120 * MB, 0));
+        secondaries.limitBy(reports, 1, /* catchingUp= */ true);
+        assertThat(secondaries.mustAwaitCatchUp(MB, MB)).isFalse();
+        assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isTrue();
+
+        secondaries.limitBy(reports, 1);
+        assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isFalse();
     }
 
     private static DiskReserve withFreeBytes(long bytes) {

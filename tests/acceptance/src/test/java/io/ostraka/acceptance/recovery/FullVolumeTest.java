@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.MongoException;
+import com.mongodb.MongoOperationTimeoutException;
 import com.mongodb.MongoServerException;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
@@ -22,6 +23,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -127,6 +129,36 @@ class FullVolumeTest {
 
             assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("disk");
             data.drop();
+        }
+    }
+
+    @Test
+    void writesWaitForALaggingSecondaryThatHasRoom() throws IOException {
+        String primary = start(3000);
+        String failing = start(3000);
+        String lagging = start(1500);
+        try (MongoClient client =
+                        MongoClients.create("mongodb://" + primary + "/?directConnection=true&retryWrites=false");
+                MongoClient secondary = connect(lagging)) {
+            initiate(client, List.of(member(0, primary, 1), member(1, failing, 0), member(2, lagging, 0)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data.withWriteConcern(WriteConcern.W3), 1);
+            new Admin(secondary).run("{fsync: 1, lock: true}");
+            for (int i = 0; i < 175; i++) {
+                data.insertOne(new Document("compressible", new byte[4 << 20]));
+            }
+            processes.get(1).kill();
+            new Admin(secondary).run("{fsyncUnlock: 1}");
+
+            Awaiting.await(Duration.ofMinutes(2), () -> {
+                try {
+                    return data.withTimeout(500, TimeUnit.MILLISECONDS)
+                            .insertOne(new Document())
+                            .wasAcknowledged();
+                } catch (MongoOperationTimeoutException _) {
+                    return false;
+                }
+            });
         }
     }
 
