@@ -17,6 +17,7 @@ import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,10 +68,14 @@ final class BindingCheck {
 
     /** Whether the member may act for its shard. Only the first call waits for the config servers. */
     boolean passes() {
+        return checkedState() != State.REPLACED;
+    }
+
+    private State checkedState() {
         if (state.get() == State.UNCHECKED) {
             refresh(FOREGROUND_TIMEOUT_MILLIS);
         }
-        return state.get() != State.REPLACED;
+        return Objects.requireNonNull(state.get());
     }
 
     /** Throws the error of a detached replica set unless the check {@link #passes}. */
@@ -82,16 +87,20 @@ final class BindingCheck {
 
     /** Checks a request of the cluster. Until the config servers reply, a router's copy of the binding decides. */
     void enforce(RawDocument request) {
-        enforce();
-        RawCursor protocol = state.get() == State.UNCONFIRMED ? request.find("$ostraka") : null;
-        if (protocol != null
+        State current = checkedState();
+        if (current == State.REPLACED || (current == State.UNCONFIRMED && namesAnotherId(request))) {
+            throw replacedError();
+        }
+    }
+
+    private boolean namesAnotherId(RawDocument request) {
+        RawCursor protocol = request.find("$ostraka");
+        return protocol != null
                 && protocol.document().get(ClusterProtocol.REPLICA_SET_ID) instanceof BsonObjectId bound
                 && set.config()
                         .flatMap(SetConfig::setId)
                         .filter(mine -> !mine.equals(bound.getValue()))
-                        .isPresent()) {
-            throw replacedError();
-        }
+                        .isPresent();
     }
 
     private CommandException replacedError() {
