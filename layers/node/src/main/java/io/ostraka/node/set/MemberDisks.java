@@ -211,8 +211,9 @@ public final class MemberDisks {
                 .limit(needed)
                 .min(bySize)
                 .orElse(Capacity.UNLIMITED));
-        boolean lagging =
-                hosts(secondaries, report -> report.catchUpBytes() == 0).size() < needed;
+        // A paused member does not catch up, so writes must stop waiting for it.
+        boolean lagging = replicating
+                && hosts(secondaries, report -> report.catchUpBytes() == 0).size() < needed;
         reserve.secondaries().limitBy(secondaries.stream().map(Report::headroom).toList(), needed, lagging);
         return enough;
     }

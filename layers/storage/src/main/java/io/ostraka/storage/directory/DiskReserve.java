@@ -163,7 +163,7 @@ public final class DiskReserve {
 
     /** Whether a write must wait for a lagging secondary before its admission. A full secondary fails it at once. */
     public boolean mustAwaitCatchUp(long bytes, long pendingBytes) {
-        return fullMembers.isEmpty() && pausedMembers.isEmpty() && secondaries.mustAwaitCatchUp(bytes, pendingBytes);
+        return fullMembers.isEmpty() && secondaries.mustAwaitCatchUp(bytes, pendingBytes);
     }
 
     public SecondaryHeadroom secondaries() {

@@ -27,11 +27,6 @@ public final class SecondaryHeadroom {
     }
 
     /** Limits writes to what fits on the {@code needed} secondaries that have the most headroom left. */
-    public void limitBy(List<Headroom> secondaries, int needed) {
-        limitBy(secondaries, needed, /* catchingUp= */ false);
-    }
-
-    /** Limits writes, and records whether the majority {@link #isCatchingUp}. */
     public void limitBy(List<Headroom> secondaries, int needed, boolean catchingUp) {
         long admitted = admittedBytes.get();
         Comparator<Headroom> byRemaining = Comparator.comparingLong(

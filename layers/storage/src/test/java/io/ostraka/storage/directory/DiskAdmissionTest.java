@@ -37,7 +37,7 @@ class DiskAdmissionTest {
     void deletionsCountAgainstASecondaryUntilItReportsAgain() {
         DiskReserve reserve = withFreeBytes(1L << 40);
         Headroom first = new Headroom("b:27017", 12 * MB, 0);
-        reserve.secondaries().limitBy(List.of(first), 1);
+        reserve.secondaries().limitBy(List.of(first), 1, /* catchingUp= */ false);
         reserve.admitDeletion(20_000, MB, MB);
         assertThatThrownBy(() -> reserve.admitDeletion(20_000, MB, MB)).hasMessageContaining("on b:27017");
 
@@ -45,7 +45,8 @@ class DiskAdmissionTest {
                 .limitBy(
                         List.of(new Headroom(
                                 "b:27017", 11 * MB, reserve.secondaries().admittedBytes())),
-                        1);
+                        1,
+                        /* catchingUp= */ false);
         reserve.admitDeletion(20_000, MB, MB);
     }
 
@@ -55,23 +56,23 @@ class DiskAdmissionTest {
         reserve.admitDeletion(20_000, 100 * MB, 100 * MB);
         List<Headroom> secondaries =
                 List.of(new Headroom("b:27017", 400 * MB, 0), new Headroom("c:27017", 300 * MB, 100 * MB));
-        reserve.secondaries().limitBy(secondaries, 1);
+        reserve.secondaries().limitBy(secondaries, 1, /* catchingUp= */ false);
         reserve.admitDeletion(20_000, MB, MB);
 
-        reserve.secondaries().limitBy(secondaries, 2);
+        reserve.secondaries().limitBy(secondaries, 2, /* catchingUp= */ false);
         assertThatThrownBy(() -> reserve.admitDeletion(20_000, MB, MB)).hasMessageContaining("on b:27017");
     }
 
     @Test
     void aBurstOfInsertsCountsAgainstASecondaryUntilItReportsAgain() {
         DiskReserve reserve = withFreeBytes(1L << 40);
-        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 320 * MB, 0)), 1);
+        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 320 * MB, 0)), 1, /* catchingUp= */ false);
         for (int i = 0; i < 6; i++) {
             reserve.admit(8 * MB, 8 * MB);
         }
         assertThatThrownBy(() -> reserve.admit(8 * MB, 8 * MB)).hasMessageContaining("on b:27017");
 
-        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 280 * MB, 48 * MB)), 1);
+        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 280 * MB, 48 * MB)), 1, /* catchingUp= */ false);
         reserve.admit(8 * MB, 8 * MB);
     }
 
@@ -91,7 +92,7 @@ class DiskAdmissionTest {
         assertThat(secondaries.mustAwaitCatchUp(MB, MB)).isFalse();
         assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isTrue();
 
-        secondaries.limitBy(reports, 1);
+        secondaries.limitBy(reports, 1, /* catchingUp= */ false);
         assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isFalse();
     }
 
