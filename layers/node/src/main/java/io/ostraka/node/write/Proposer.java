@@ -160,9 +160,9 @@ public final class Proposer {
         pendingBytes.addAndGet(size);
         var _ = tracked.ended().thenRun(() -> pendingBytes.addAndGet(-size));
         try {
-            proposals.add(encode(changes));
+            proposals.add(encode(changes, locks.leadership()));
             for (ChangeList each : company.changes()) {
-                proposals.add(encode(each));
+                proposals.add(encode(each, locks.leadership()));
                 appliedBytes += each.patchedBytes();
             }
         } catch (CommandException refused) {
@@ -209,8 +209,11 @@ public final class Proposer {
     }
 
     /** Every write passes through here, so this is where the disk reserve holds. */
-    private byte[] encode(ChangeList changes) {
-        changes.disk().admit(reserve, changes.diskBytes(), pendingDiskBytes());
+    private byte[] encode(ChangeList changes, Leadership leadership) {
+        // After a step-down, the group rejects the write with a retryable error.
+        if (!leadership.isOver()) {
+            changes.disk().admit(reserve, changes.diskBytes(), pendingDiskBytes());
+        }
         return changes.encode(reading());
     }
 

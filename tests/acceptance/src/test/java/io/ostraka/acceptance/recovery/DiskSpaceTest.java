@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowingConsumer;
 import org.bson.Document;
@@ -263,6 +264,24 @@ class DiskSpaceTest {
                 .runCommand(new Document("collStats", "c"))
                 .get("storageSize", Number.class)
                 .longValue();
+    }
+
+    @Test
+    void aWriteThatWaitsThroughAStepDownGetsARetryableErrorOnAFullDisk() {
+        Node node = members.replicaSet(Kind.ALONE, root, 2).getFirst();
+        data(node.client()).insertOne(new Document());
+        node.admin().run("{fsync: 1, lock: true}");
+        CompletableFuture<Document> write = CompletableFuture.supplyAsync(
+                () -> node.client().getDatabase("d").runCommand(Document.parse("{insert: 'c', documents: [{}]}")));
+        Awaiting.await(() -> !node.admin()
+                .run("{currentOp: 1, ns: 'd.c', waitingForLock: true}")
+                .getList("inprog", Document.class)
+                .isEmpty());
+        node.admin().run(FULL);
+
+        node.admin().run("{replSetStepDown: 60, secondaryCatchUpPeriodSecs: 0, force: true}");
+
+        assertThatThrownBy(write::join).hasMessageContaining("NotWritablePrimary");
     }
 
     @Test
