@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ostraka</groupId>
   <artifactId>ostraka</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Ostraka</name>
   <description>A sharded document database that speaks the MongoDB wire protocol</description>
@@ -40,6 +40,8 @@
   </modules>
 
   <properties>
+    <!-- The release. It equals Version.PROGRAM. -->
+    <revision>0.4.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -245,6 +247,18 @@
     <plugins>
       <plugin><artifactId>maven-compiler-plugin</artifactId></plugin>
       <plugin><artifactId>maven-surefire-plugin</artifactId></plugin>
+      <plugin>
+        <!-- Replaces ${revision} in the POMs that are installed. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions><execution><phase>verify</phase><goals><goal>flatten</goal></goals></execution></executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -73,5 +73,9 @@ case $1 in
   retry) [ -s $dist/lib/ostraka.aot ] || rm -f $dist/stamp; build_program ;;
   bench) build_program; build_bench ;;
   package) lock; rm -rf packaging/target; maven -pl packaging verify; bash packaging/package.sh ;;
-  install) lock; maven -Prelease -pl server,tools/junit install ;;
+  install)
+    lock
+    maven -Prelease -pl server,tools/junit install
+    # Releases up to 0.3.0 had this Maven version, and existing builds depend on it.
+    maven -Prelease -pl server,tools/junit -Drevision=0.1.0-SNAPSHOT -Dmaven.main.skip install ;;
 esac

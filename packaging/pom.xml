@@ -3,7 +3,7 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version></parent>
   <!-- Collects the jars, licence list and SBOM for package.sh. -->
   <artifactId>ostraka-distribution</artifactId>
   <packaging>pom</packaging>

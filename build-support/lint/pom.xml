@@ -2,7 +2,7 @@
 <!-- Pins the tools that check.sh runs. Not a module of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-lint</artifactId>
   <packaging>pom</packaging>
   <dependencies>

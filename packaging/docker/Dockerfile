@@ -5,7 +5,7 @@ FROM node:22-bookworm AS setup
 RUN npm install --global --omit=optional --ignore-scripts mongosh@2.12.0
 
 FROM debian:12-slim AS unpack
-ARG VERSION=0.3.0
+ARG VERSION=0.4.0
 COPY ostraka-${VERSION}-linux-*.tar.gz /archives/
 RUN mkdir /opt/ostraka \
     && tar -xzf "/archives/ostraka-${VERSION}-linux-$(uname -m).tar.gz" -C /opt/ostraka --strip-components=1
