@@ -32,13 +32,15 @@ public enum DataFormat {
     /** Earlier releases would run a restored replica set without confirming it, and an upgrade would then detach it. */
     PENDING_RESTORE(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */
-    VERSIONED_PROPOSALS(6);
+    VERSIONED_PROPOSALS(6),
+    /** A collection stores {@code globalUniqueIndexes}, and resharding takes that option. */
+    GLOBAL_UNIQUE_SETTING(7);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;
 
     /** The newest version that this release reads and writes. */
-    public static final int LATEST = 6;
+    public static final int LATEST = 7;
 
     private final int since;
 

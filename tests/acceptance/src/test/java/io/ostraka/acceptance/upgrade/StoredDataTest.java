@@ -140,6 +140,23 @@ class StoredDataTest {
         }
     }
 
+    /** Release 0.3.0 wrote the fixture and was killed. Each collection has 40 documents. */
+    @Test
+    void globalIndexesAndExpiringTimeSeriesOfFormat6OpenWhole() throws IOException {
+        unzip("release-0.3.0.zip");
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
+        for (int format : List.of(6, DataFormat.LATEST)) {
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                if (format == DataFormat.LATEST) {
+                    new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+                }
+                Format6Data.verify(client.getDatabase("old"));
+            }
+            assertThat(directory.resolve("shard1/ostraka.stamp")).content().contains("format=" + format);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMigrationNeverLosesInvalidTextUnderAnEarlierShardKey(boolean hashed) throws IOException {
