@@ -9,6 +9,5 @@
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId></dependency>
-    <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.1.0</version></dependency>
   </dependencies>
 </project>

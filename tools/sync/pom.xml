@@ -7,6 +7,7 @@
   <artifactId>ostraka-sync</artifactId>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -22,12 +22,14 @@ public final class Diagnostics {
     private final Consumer<String> errors;
     private final List<String> notes = new ArrayList<>();
     private long skipped;
+    private String lastSkipped = "";
 
     public Diagnostics(Consumer<String> errors) {
         this.errors = errors;
     }
 
-    void skip(String location, String reason) {
+    public void skip(String location, String reason) {
+        lastSkipped = location + ": " + Formats.excerpt(reason);
         if (++skipped <= MAX_REPORTED) {
             errors.accept(location + ": skipped: " + Formats.excerpt(reason));
         } else if (skipped == MAX_REPORTED + 1) {
@@ -53,8 +55,13 @@ public final class Diagnostics {
         return queries.finish(collection, sample);
     }
 
-    long skipped() {
+    public long skipped() {
         return skipped;
+    }
+
+    /** Returns the location of the latest skipped record, and the reason. */
+    public String lastSkipped() {
+        return lastSkipped;
     }
 
     public List<String> notes() {

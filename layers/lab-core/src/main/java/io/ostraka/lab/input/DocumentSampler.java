@@ -51,7 +51,7 @@ public final class DocumentSampler {
     }
 
     /** Counts the next document and returns true if it is not needed for the sample. */
-    boolean trySkip() {
+    public boolean trySkip() {
         if (reservoir.wantsNext()) {
             return false;
         }

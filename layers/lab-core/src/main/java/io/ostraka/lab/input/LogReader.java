@@ -125,7 +125,6 @@ public final class LogReader {
     private boolean profiledWithoutSession;
     private boolean partialTransactions;
     private boolean extrapolated;
-    private long records;
     private long statements;
     private long unattributed;
 
@@ -182,7 +181,6 @@ public final class LogReader {
             throw new IllegalArgumentException(
                     "not a log entry or a command, such as {find: \"orders\", filter: {...}}");
         }
-        records++;
     }
 
     private void addLogEntry(BsonDocument entry) {
@@ -397,10 +395,6 @@ public final class LogReader {
 
     boolean hasExtrapolatedBatches() {
         return extrapolated;
-    }
-
-    long records() {
-        return records;
     }
 
     /** Returns the number of operations that were logged without their collection or statement. */

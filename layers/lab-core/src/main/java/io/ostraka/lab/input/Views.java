@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Views(Map<String, BsonDocument> options) {
-    static final Views NONE = new Views(Map.of());
+    public static final Views NONE = new Views(Map.of());
 
     record Read(String collection, BsonDocument body) {}
 

@@ -1,2 +1,2 @@
-/** Streams and samples documents and queries from files or a live deployment. */
+/** Samples documents, and extracts the queries from log entries, profiler entries and commands. */
 package io.ostraka.lab.input;

@@ -86,7 +86,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
-                                "io.ostraka.lab.input..", // URLDecoder, here and in sync
+                                "io.ostraka.lab.file..", // URLDecoder, here and in sync
                                 "io.ostraka.sync.cli..",
                                 "io.ostraka.console..",
                                 "io.ostraka.security..",

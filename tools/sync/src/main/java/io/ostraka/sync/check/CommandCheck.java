@@ -6,18 +6,16 @@ import static io.ostraka.sync.client.Bsons.text;
 
 import com.mongodb.MongoCommandException;
 import io.ostraka.command.dispatch.WriteBlock;
+import io.ostraka.lab.file.LogFile;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
-import org.bson.json.JsonParseException;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds the logged or profiled commands that Ostraka rejects. Queries and writes are run; others are checked by name. */
@@ -88,22 +85,30 @@ public final class CommandCheck {
 
     /** Reads the slow query lines of a JSON log. */
     public void readLog(Path file) {
-        try (BufferedReader reader =
-                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-            reader.lines().filter(line -> line.contains("\"Slow query\"")).forEach(line -> {
-                try {
-                    BsonDocument entry = BsonDocument.parse(line);
-                    if (entry.containsKey("truncated")) {
-                        unreadable++;
-                    } else {
-                        check(entry.getDocument("attr"), "type");
-                    }
-                } catch (JsonParseException | BSONException | IllegalArgumentException e) {
-                    unreadable++;
-                }
-            });
-        } catch (IOException | UncheckedIOException e) {
-            throw new SyncException("Cannot read the log: " + e, e);
+        Diagnostics diagnostics = new Diagnostics(_ -> {});
+        try {
+            new LogFile(file, diagnostics, ProgressListener.NONE).readEntries(this::checkLogEntry);
+        } catch (LabException e) {
+            throw new SyncException("--log: " + e.getMessage() + ".", e);
+        }
+        if (diagnostics.skipped() > 0) {
+            findings.warning("Skipped " + diagnostics.skipped() + " lines that are not readable log entries, such as "
+                    + diagnostics.lastSkipped() + ".");
+        }
+    }
+
+    private void checkLogEntry(BsonDocument entry) {
+        if (!text(entry, "msg").equals("Slow query")) {
+            return;
+        }
+        try {
+            if (entry.containsKey("truncated")) {
+                unreadable++;
+            } else {
+                check(entry.getDocument("attr"), "type");
+            }
+        } catch (BSONException | IllegalArgumentException e) {
+            unreadable++;
         }
     }
 

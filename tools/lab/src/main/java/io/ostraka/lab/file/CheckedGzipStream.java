@@ -1,4 +1,4 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import java.io.FilterInputStream;
 import java.io.IOException;

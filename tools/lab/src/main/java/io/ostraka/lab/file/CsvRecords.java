@@ -1,10 +1,12 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.ShellJson;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.SampledDocument;

@@ -1,4 +1,4 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import io.ostraka.lab.model.Formats;
 import java.io.IOException;

@@ -1,8 +1,10 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.ShellJson;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
 import java.io.BufferedInputStream;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /** Streams the documents of a JSON or BSON file. Compression, format and encoding are detected from the content. */
@@ -40,6 +43,7 @@ final class RecordFile {
     private final Path path;
     private final Diagnostics diagnostics;
     private final ProgressListener progress;
+    private String start = "";
 
     RecordFile(Path path, Diagnostics diagnostics, ProgressListener progress) {
         this.path = path;
@@ -49,17 +53,30 @@ final class RecordFile {
 
     /** Reads a collection's file, which may also be CSV. */
     void readDocuments(Visitor visitor) {
-        read(visitor, true);
-    }
-
-    void read(Visitor visitor) {
-        read(visitor, false);
-    }
-
-    private void read(Visitor visitor, boolean acceptCsv) {
         if (Files.isDirectory(path)) {
             throw new LabException(path
                     + " is a directory; name one collection's file, such as dump/shop/orders.bson, or pass --database");
+        }
+        read(visitor, true, UnaryOperator.identity());
+    }
+
+    /** Reads a file whose lines may wrap log entries in other text. */
+    void readLog(Visitor visitor) {
+        read(visitor, false, UnwrappedLines::new);
+    }
+
+    void read(Visitor visitor) {
+        read(visitor, false, UnaryOperator.identity());
+    }
+
+    /** Returns the first characters of the file that was read. */
+    String start() {
+        return start;
+    }
+
+    private void read(Visitor visitor, boolean acceptCsv, UnaryOperator<Reader> filter) {
+        if (Files.isDirectory(path)) {
+            throw new LabException(path + " is a directory; name the files in it");
         }
         if (!Files.exists(path)) {
             throw new LabException("cannot read " + path + ": no such file");
@@ -69,14 +86,15 @@ final class RecordFile {
                         ? new BufferedInputStream(new CheckedGzipStream(file, BUFFER_BYTES), BUFFER_BYTES)
                         : file) {
             rejectOtherFormats(signature(in));
+            start = start(in);
             if (startsWithBson(in)) {
                 readBson(in, visitor);
-            } else if (looksBinary(in)) {
+            } else if (looksBinary()) {
                 throw new LabException(path + " is not JSON text and does not start with a valid BSON document");
-            } else if (acceptCsv && CsvRecords.isCsv(path, start(in))) {
-                new CsvRecords(path, diagnostics).read(reader(in), start(in), visitor);
+            } else if (acceptCsv && CsvRecords.isCsv(path, start)) {
+                new CsvRecords(path, diagnostics).read(reader(in), start, visitor);
             } else {
-                readJson(in, visitor);
+                readJson(filter.apply(reader(in)), visitor);
             }
         } catch (EOFException e) {
             throw new LabException("cannot read " + path + ": the gzip data is truncated", e);
@@ -89,11 +107,14 @@ final class RecordFile {
         if (signature.equals("6de29981")) {
             throw new LabException(path + " is a mongodump archive; run mongodump without --archive");
         }
+        if (signature.equals("4c504b53")) {
+            throw new LabException(path + " is a binary journal; print it with journalctl --all --file");
+        }
         String format = switch (signature) {
             case "504b0304" -> "zip";
             case "28b52ffd" -> "zstd";
             case "fd377a58" -> "xz";
-            default -> "";
+            default -> signature.matches("425a683.") ? "bzip2" : "";
         };
         if (!format.isEmpty()) {
             throw new LabException(path + " is a " + format + " file; decompress it first, or use gzip");
@@ -101,8 +122,7 @@ final class RecordFile {
     }
 
     /** Detects binary data by its control characters. A run of zeros, as log rotation leaves, does not count. */
-    private static boolean looksBinary(InputStream in) throws IOException {
-        String start = start(in);
+    private boolean looksBinary() {
         return start.chars().filter(c -> c > 0 && c < '\t').count() * 100 > start.length();
     }
 
@@ -158,8 +178,8 @@ final class RecordFile {
     private void readBson(InputStream in, Visitor visitor) throws IOException {
         long offset = 0;
         while (peek(in, 1).length > 0) {
-            long start = offset;
-            Supplier<String> location = () -> path + ": byte " + start;
+            long first = offset;
+            Supplier<String> location = () -> path + ": byte " + first;
             int length = bsonLength(in);
             if (length == 0) {
                 throw new LabException(location.get() + ": invalid BSON length; the rest of the file is unreadable");
@@ -192,8 +212,8 @@ final class RecordFile {
                         .replaceWith(String.valueOf(JsonSplitter.UNDECODABLE)));
     }
 
-    private void readJson(InputStream in, Visitor visitor) throws IOException {
-        JsonSplitter json = new JsonSplitter(reader(in), (line, reason) -> diagnostics.skip(path + ":" + line, reason));
+    private void readJson(Reader text, Visitor visitor) throws IOException {
+        JsonSplitter json = new JsonSplitter(text, (line, reason) -> diagnostics.skip(path + ":" + line, reason));
         while (json.next()) {
             diagnostics.attempt(
                     () -> path + ":" + json.line(),

@@ -1,7 +1,10 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.DocumentSampler;
+import io.ostraka.lab.input.LogReader;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
@@ -88,14 +91,7 @@ public final class FileSource {
     }
 
     public void queries(Path file, LogReader reader) {
-        long before = reader.records();
-        new RecordFile(file, diagnostics, progress)
-                .read((_, parser) -> reader.add(parser.get().toBson()));
-        if (reader.records() == before) {
-            throw new LabException(
-                    file
-                            + " has no readable queries; expected a JSON log (MongoDB 4.4 or later), profiler entries, sampled queries or command documents");
-        }
+        new LogFile(file, diagnostics, progress).readQueries(reader::add);
     }
 
     /** Reads the indexes and options that mongodump writes beside a collection, if they are there. */

@@ -1,6 +1,9 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.file;
 
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.lab.input.DatabaseSample;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.Views;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
