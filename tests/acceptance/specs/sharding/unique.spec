@@ -16,3 +16,5 @@ when { createIndexes: "users", indexes: [{ key: { e: 1, x: 1 }, name: "later" }]
 then { ok: 1 }
 when { collMod: "users", index: { name: "later", prepareUnique: true } }
 then { ok: 1 }
+when { collMod: "users", index: { name: "later", unique: true } }
+then { ok: 1 }

@@ -33,8 +33,10 @@ public enum DataFormat {
     PENDING_RESTORE(6),
     /** Proposals carry what undo records and the order of a transaction's events need. */
     VERSIONED_PROPOSALS(6),
-    /** A collection stores {@code globalUniqueIndexes}, and resharding takes that option. */
-    GLOBAL_UNIQUE_SETTING(7);
+    /** A global index can be hidden or have {@code prepareUnique}. */
+    GLOBAL_INDEX_COLL_MOD(7),
+    /** Shards can check a resharding whose unique indexes are not global yet. */
+    GLOBAL_INDEXES_FOR_RESHARDING(7);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -418,7 +418,7 @@ public final class CollectionWriter {
                     entry.checkNoIndexBuild("modify an index of");
                 }
                 IndexDefinition after = change.change().apply(index.definition());
-                if (after.hidden() || after.uniqueness() != index.definition().uniqueness()) {
+                if (index.with(after).guardsKeys() != index.guardsKeys()) {
                     GlobalIndexChanges.checkNotGlobal(entry, index);
                 }
                 if (after.hidden()) {

@@ -163,7 +163,7 @@ public final class GlobalIndexChanges {
     private static Function<KeyString, GlobalIndexEntry> entries(
             CollectionEntry collection, IndexEntry index, RawDocument document, byte[] shardKey) {
         return GlobalIndexEntry.ofDocument(
-                        index.isUnique(),
+                        index.guardsKeys(),
                         document.get("_id"),
                         GlobalIndexEntry.layoutOf(
                                 collection.uuid(),

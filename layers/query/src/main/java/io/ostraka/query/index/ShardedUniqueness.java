@@ -22,12 +22,17 @@ public final class ShardedUniqueness {
                 && key.defaults().isEmpty();
     }
 
+    /** Returns whether an index rejects duplicates that can be on different shards. */
+    public static boolean needsGlobal(IndexDefinition index, ShardKey key) {
+        return index.uniqueness() != IndexDefinition.Uniqueness.NONE && !index.isId() && !isEnforceable(index, key);
+    }
+
     /** Rejects an index that cannot be unique under this shard key with the given code. */
     public static void check(IndexDefinition index, ShardKey key, ErrorCode code) {
         if (!index.isId() && !isEnforceable(index, key)) {
             throw code.because(
                     "cannot create unique index over %s with shard key pattern %s: a unique index must begin with the "
-                            + "shard key fields and have the simple collation, and the shard key must have no defaults. Otherwise make it global, with the option storageEngine: {ostraka: {global: true}}",
+                            + "shard key fields and have the simple collation, and the shard key must have no defaults. To make such indexes global, repeat shardCollection with globalUniqueIndexes: true.",
                     index.keyPattern(), key);
         }
     }

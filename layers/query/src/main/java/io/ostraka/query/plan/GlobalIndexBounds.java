@@ -78,7 +78,7 @@ public record GlobalIndexBounds(GlobalIndex index, List<GlobalIndexEntry.IdRange
                                 || !Implication.holds(
                                         filter, partial, Optional.of(collation).filter(_ -> sameCollation)))
                         .isPresent();
-        return values.isEmpty() || omitsMatches
+        return values.isEmpty() || omitsMatches || definition.hidden()
                 ? Optional.empty()
                 : Optional.of(new GlobalIndexBounds(index, ranges(definition, values)));
     }

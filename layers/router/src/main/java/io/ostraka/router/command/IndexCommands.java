@@ -95,7 +95,8 @@ final class IndexCommands {
         Namespace namespace = new Namespace(request.database(), request.collection());
         return services.retry().run(namespace, operation, found -> {
             Routing routing = services.cache().orCreated(found, operation);
-            if (routing.isSharded()) {
+            // Outside a transaction the config servers check, because they know which indexes become global.
+            if (routing.isSharded() && operation.isInTransaction()) {
                 ShardKey key = routing.table().orElseThrow().key();
                 try {
                     request.indexes().stream()
@@ -109,17 +110,16 @@ final class IndexCommands {
         });
     }
 
-    /** Whether a specification asks for a global index, or repeats a unique one that is already global. */
+    /** Whether a specification in a transaction repeats a unique index that is already global. */
     private boolean isGlobal(RawDocument index, Namespace namespace, Operation operation) {
         boolean requested = Values.isTrue(GlobalIndex.optionOf(index.toBson()));
-        if (requested && operation.isInTransaction()) {
+        if (requested) {
             throw ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot create a global index in a transaction");
         }
-        return requested
-                || (index.find("unique") != null
-                        && globalIndex(services.cache().latest(namespace, operation), index)
-                                .isPresent());
+        return index.find("unique") != null
+                && globalIndex(services.cache().latest(namespace, operation), index)
+                        .isPresent();
     }
 
     private static Optional<GlobalIndex> globalIndex(Routing routing, RawDocument index) {

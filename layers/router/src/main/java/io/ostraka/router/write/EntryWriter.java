@@ -161,6 +161,9 @@ final class EntryWriter {
                     answer.replyOrThrow().get(WriteEntriesRequest.DUPLICATES).asArray()) {
                 Pending rejected = Objects.requireNonNull(byShard.get(answer.shard()))
                         .get(position.asInt32().getValue());
+                if (rejected.change.kind() == EntryChanges.Kind.ENSURE && keepsDuplicates(index)) {
+                    continue;
+                }
                 if (duplicate.isEmpty() || rejected.statement < duplicate.get().statement) {
                     duplicate =
                             Optional.of(new Duplicate(rejected.statement, duplicateKey(index, rejected.change.key())));
@@ -169,10 +172,15 @@ final class EntryWriter {
         }
     }
 
+    /** With {@code prepareUnique}, the duplicates that a build finds may stay. */
+    private static boolean keepsDuplicates(GlobalIndex index) {
+        return IndexDefinition.parse(index.spec()).uniqueness() == IndexDefinition.Uniqueness.PREPARED;
+    }
+
     private CommandException duplicateKey(GlobalIndex index, KeyString key) {
         IndexDefinition definition = IndexDefinition.parse(index.spec());
         CommandException error = DuplicateKeys.error(namespace, definition, key);
-        return definition.unique() || definition.isId()
+        return definition.uniqueness() != IndexDefinition.Uniqueness.NONE || definition.isId()
                 ? error
                 : ErrorCode.DUPLICATE_KEY
                         .because(

@@ -1,9 +1,12 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -129,9 +132,14 @@ public record CollectionRow(
      *
      * @param unsplittable whether it is tracked only because it is not on its database's primary
      */
-    public record Form(ShardKey key, boolean unique, boolean unsplittable, List<StoredGlobalIndex> converted) {
+    public record Form(
+            ShardKey key,
+            boolean unique,
+            boolean unsplittable,
+            List<StoredGlobalIndex> converted,
+            Optional<GlobalOption> globalUniqueIndexes) {
         public Form(ShardKey key, boolean unique, boolean unsplittable) {
-            this(key, unique, unsplittable, List.of());
+            this(key, unique, unsplittable, List.of(), Optional.empty());
         }
     }
 
@@ -144,6 +152,9 @@ public record CollectionRow(
         // The local indexes are enough on one shard.
         if (form.unsplittable || !form.converted.isEmpty()) {
             StoredGlobalIndex.putInto(row, form.converted);
+        }
+        if (form.unsplittable || form.globalUniqueIndexes.isPresent()) {
+            GlobalOption.putSetting(row, form.globalUniqueIndexes);
         }
         if (form.unsplittable) {
             row.put("unsplittable", BsonBoolean.TRUE);
@@ -201,5 +212,20 @@ public record CollectionRow(
 
     public List<StoredGlobalIndex> globalIndexes() {
         return StoredGlobalIndex.allOf(document);
+    }
+
+    /** Present if unique indexes that single shards cannot enforce become global. */
+    public Optional<GlobalOption> globalUniqueIndexes() {
+        return GlobalOption.parse(document, GlobalOption.CONVERSION);
+    }
+
+    /** Parses an index specification, which inherits the collection's default collation. */
+    public IndexDefinition resolveIndex(BsonDocument spec) {
+        IndexDefinition index = IndexDefinition.parse(RawDocument.of(spec));
+        return index.isOrdered()
+                        && !spec.containsKey("collation")
+                        && document.get("defaultCollation") instanceof BsonDocument collation
+                ? index.withCollation(Collation.parse(collation))
+                : index;
     }
 }

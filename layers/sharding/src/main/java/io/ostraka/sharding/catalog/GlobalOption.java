@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.GlobalIndex;
@@ -34,6 +35,17 @@ public record GlobalOption(Optional<String> zone) {
             return Optional.of(new GlobalOption(Optional.of(zone.getValue())));
         }
         throw ErrorCode.TYPE_MISMATCH.because("%s must be a boolean or {zone: <name>}", field);
+    }
+
+    /** Parses a command's {@code globalUniqueIndexes}. */
+    public static Optional<GlobalOption> ofCommand(Fields fields) {
+        return fields.value(CONVERSION).flatMap(value -> parse(new BsonDocument(CONVERSION, value), CONVERSION));
+    }
+
+    /** Sets or removes {@code globalUniqueIndexes} in a document of {@code config.collections}. */
+    public static void putSetting(BsonDocument collection, Optional<GlobalOption> setting) {
+        collection.remove(CONVERSION);
+        setting.ifPresent(option -> collection.put(CONVERSION, option.toBson()));
     }
 
     public BsonValue toBson() {

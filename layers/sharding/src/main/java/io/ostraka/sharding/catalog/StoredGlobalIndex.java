@@ -12,6 +12,7 @@ import io.ostraka.query.index.ShardedUniqueness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -32,6 +33,15 @@ public record StoredGlobalIndex(BsonDocument document) {
 
     /** Set from the end of the build until every owning shard knows that the index is ready. */
     public static final String PUBLISHING = "publishing";
+
+    /** Whether the build sets {@code prepareUnique} on an existing local index, instead of creating one. */
+    public static final String MODIFIES_LOCAL = "modifiesLocal";
+
+    /** Set while an index with {@code prepareUnique} is scanned for duplicates, after which it is unique. */
+    public static final String CONVERTING = "converting";
+
+    /** Whether that scan leaves the index as it was. */
+    public static final String DRY_RUN = "dryRun";
 
     /** The scan position of each shard, during the build. */
     public static final String PROGRESS = "progress";
@@ -77,10 +87,8 @@ public record StoredGlobalIndex(BsonDocument document) {
         List<StoredGlobalIndex> converted = new ArrayList<>();
         for (BsonValue spec : indexes) {
             IndexDefinition index = IndexDefinition.parse(RawDocument.of(spec.asDocument()));
-            if (index.uniqueness() != IndexDefinition.Uniqueness.NONE
-                    && !index.isId()
-                    && !ShardedUniqueness.isEnforceable(index, key)) {
-                checkKind(index);
+            if (ShardedUniqueness.needsGlobal(index, key)) {
+                checkConvertible(index);
                 StoredGlobalIndex global = create(
                         collection, id.toHexString() + converted.size(), spec.asDocument(), State.PREPARING, zone);
                 converted.add(maintainAtOnce ? global.in(State.BUILDING) : global.with(ANNOUNCED, BsonBoolean.TRUE));
@@ -89,13 +97,20 @@ public record StoredGlobalIndex(BsonDocument document) {
         return converted;
     }
 
-    public static void checkKind(IndexDefinition index) {
-        if (!index.isOrdered()
-                || !index.fields().stream().allMatch(IndexField::isValue)
-                || index.hidden()
-                || index.uniqueness() == IndexDefinition.Uniqueness.PREPARED) {
+    /** Rejects an index that cannot become global for a new shard key. */
+    public static void checkConvertible(IndexDefinition index) {
+        checkKind(index);
+        if (!index.unique()) {
             throw ErrorCode.CANNOT_CREATE_INDEX.because(
-                    "Index %s cannot be global: hashed, text, geospatial, wildcard, hidden and prepareUnique indexes are not supported",
+                    "Index %s cannot be global while it has prepareUnique. Use collMod to make it unique, or to unset prepareUnique.",
+                    index.name());
+        }
+    }
+
+    public static void checkKind(IndexDefinition index) {
+        if (!index.isOrdered() || !index.fields().stream().allMatch(IndexField::isValue)) {
+            throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                    "Index %s cannot be global: hashed, text, geospatial and wildcard indexes are not supported",
                     index.name());
         }
     }
@@ -125,7 +140,7 @@ public record StoredGlobalIndex(BsonDocument document) {
                         index.name(),
                         RawDocument.of(index.spec()),
                         index.entries(),
-                        index.state() == State.READY,
+                        index.state() == State.READY && !index.isPrepared(),
                         index.state() != State.PREPARING,
                         index.zone()))
                 .toList();
@@ -156,6 +171,15 @@ public record StoredGlobalIndex(BsonDocument document) {
         return spec().getString("name").getValue();
     }
 
+    public IndexDefinition definition() {
+        return IndexDefinition.parse(RawDocument.of(spec()));
+    }
+
+    /** Whether it has {@code prepareUnique}. It then has one entry for all documents with a key, so it serves no lookups. */
+    public boolean isPrepared() {
+        return definition().uniqueness() == IndexDefinition.Uniqueness.PREPARED;
+    }
+
     public Namespace entries() {
         return Namespace.parse(document.getString("entries").getValue());
     }
@@ -173,7 +197,7 @@ public record StoredGlobalIndex(BsonDocument document) {
     }
 
     public boolean isSettled() {
-        return state() == State.READY && !has(DROP) && !has(PUBLISHING);
+        return state() == State.READY && !has(DROP) && !has(PUBLISHING) && !has(CONVERTING);
     }
 
     public StoredGlobalIndex with(String field, BsonValue value) {
@@ -196,5 +220,25 @@ public record StoredGlobalIndex(BsonDocument document) {
             collation.put("version", new BsonString(Collation.VERSION));
         }
         return with("spec", stored);
+    }
+
+    /** Changes options that do not affect the entries. The ICU version stays. */
+    public StoredGlobalIndex withOptions(UnaryOperator<IndexDefinition> change) {
+        BsonDocument changed = change.apply(definition()).toDocument().toBson().clone();
+        Optional.ofNullable(spec().get("collation")).ifPresent(collation -> changed.put("collation", collation));
+        return with("spec", changed);
+    }
+
+    /** Ends a build or a scan for duplicates. */
+    public StoredGlobalIndex finished() {
+        StoredGlobalIndex ready = in(State.READY).with(PUBLISHING, BsonBoolean.TRUE);
+        ready.document.remove(CONVERTING);
+        ready.document.remove(DRY_RUN);
+        return ready;
+    }
+
+    /** Ends a scan for duplicates without making the index unique. */
+    public StoredGlobalIndex unconverted() {
+        return finished().withOptions(index -> index.withUniqueness(IndexDefinition.Uniqueness.PREPARED));
     }
 }

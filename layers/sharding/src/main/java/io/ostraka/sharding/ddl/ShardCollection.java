@@ -2,11 +2,13 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalOption;
@@ -240,6 +242,9 @@ public final class ShardCollection implements Coordinator {
                     yield become(State.ABORT);
                 }
                 try {
+                    if (request.conversion.isPresent()) {
+                        checkUniqueKey(request.namespace, request.key, request.options, prepared.getArray("indexes"));
+                    }
                     var _ = converted();
                 } catch (CommandException unsupported) {
                     error = unsupported.toReply();
@@ -360,7 +365,23 @@ public final class ShardCollection implements Coordinator {
             row = row.withTimeSeries(options.getDocument("timeseries"));
         }
         StoredGlobalIndex.putInto(row.document(), converted());
+        GlobalOption.putSetting(row.document(), request.conversion);
         return request.has(ShardingOption.UNSPLITTABLE) ? row.unsplittable() : row;
+    }
+
+    /** With {@code globalUniqueIndexes} the shard checks no unique indexes, so a unique shard key may still lack one. */
+    public static void checkUniqueKey(
+            Namespace namespace, ShardKey key, Set<ShardingOption> options, BsonArray indexes) {
+        if (options.contains(ShardingOption.UNIQUE)
+                && !key.fields().equals(List.of("_id"))
+                && indexes.stream()
+                        .map(spec -> IndexDefinition.parse(RawDocument.of(spec.asDocument())))
+                        .noneMatch(index -> index.unique()
+                                && index.supports(key)
+                                && index.fields().size() == key.size())) {
+            throw INVALID_OPTIONS.because(
+                    "Cannot shard '%s' by the unique key %s: its index on that key is not unique", namespace, key);
+        }
     }
 
     /** Existing documents stay in one chunk, under their local unique indexes, until these are built. */

@@ -328,20 +328,23 @@ public final class ReshardingRequests {
     }
 
     /** Coordinator to shard: measures its part of a collection for a dry run. */
-    public record ReshardEstimateRequest(Namespace namespace, ShardKey key, boolean simpleCollation) {
+    public record ReshardEstimateRequest(
+            Namespace namespace, ShardKey key, boolean simpleCollation, boolean convertsIndexes) {
         public static final String NAME = "_shardsvrReshardEstimate";
 
         public static ReshardEstimateRequest parse(Fields fields) {
             return new ReshardEstimateRequest(
                     Namespace.parse(fields.ownString()),
                     ShardKey.of(fields.requiredDocument("key").toBson()),
-                    fields.bool("simpleCollation", false));
+                    fields.bool("simpleCollation", false),
+                    fields.bool("convertsIndexes", false));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonString(namespace.toString()))
+            BsonDocument command = new BsonDocument(NAME, new BsonString(namespace.toString()))
                     .append("key", key.toBson())
                     .append("simpleCollation", BsonBoolean.valueOf(simpleCollation));
+            return convertsIndexes ? command.append("convertsIndexes", BsonBoolean.TRUE) : command;
         }
     }
 

@@ -6,6 +6,7 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import java.util.Optional;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -19,16 +20,17 @@ public final class TrialRequests {
     private TrialRequests() {}
 
     /** Coordinator to shard: returns what it would reply as a donor, without becoming one. */
-    public record DescribeRequest(ReshardPlan plan) {
+    public record DescribeRequest(ReshardPlan plan, boolean convertsIndexes) {
         public static final String NAME = "_shardsvrReshardDescribe";
 
         public static DescribeRequest parse(Fields fields) {
             return new DescribeRequest(
-                    ReshardPlan.of(fields.requiredDocument("plan").toBson()));
+                    ReshardPlan.of(fields.requiredDocument("plan").toBson()), fields.bool("convertsIndexes", false));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonInt32(1)).append("plan", plan.toBson());
+            BsonDocument command = new BsonDocument(NAME, new BsonInt32(1)).append("plan", plan.toBson());
+            return convertsIndexes ? command.append("convertsIndexes", BsonBoolean.TRUE) : command;
         }
     }
 

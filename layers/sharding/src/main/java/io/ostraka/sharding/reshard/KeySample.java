@@ -60,7 +60,8 @@ final class KeySample {
 
     ReshardEstimateReply sizes(ReshardEstimateRequest request) {
         views.catalog().find(request.namespace()).ifPresent(collection -> {
-            SupportingIndex rules = new SupportingIndex(request.namespace(), request.key(), false, true, true);
+            SupportingIndex rules =
+                    new SupportingIndex(request.namespace(), request.key(), false, true, !request.convertsIndexes());
             rules.checkSplittable(collection);
             rules.checkCollation(collection, request.simpleCollation());
             var _ = rules.missing(Optional.of(collection), true);

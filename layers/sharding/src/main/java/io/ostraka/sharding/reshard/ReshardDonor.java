@@ -126,7 +126,7 @@ final class ReshardDonor implements AutoCloseable {
         }
         var _ = parts.refresher().refresh(plan.namespace(), operation);
         return new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
-            Optional<DonateReply> reply = describe(plan, self, evaluation.view());
+            Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.view());
             if (reply.isPresent() && row(evaluation.view(), plan.id()).isEmpty()) {
                 evaluation.put(
                         ReshardRows.DONORS,
@@ -136,8 +136,8 @@ final class ReshardDonor implements AutoCloseable {
         });
     }
 
-    /** Describes this shard's part of the collection, if it owns chunks. */
-    static Optional<DonateReply> describe(ReshardPlan plan, ShardId self, View view) {
+    /** Describes this shard's part of the collection, if it owns chunks. With {@code convertsIndexes}, any unique index is accepted. */
+    static Optional<DonateReply> describe(ReshardPlan plan, boolean convertsIndexes, ShardId self, View view) {
         long start = row(view, plan.id())
                 .map(state -> state.getInt64("t0").getValue())
                 .orElse(view.time());
@@ -152,7 +152,7 @@ final class ReshardDonor implements AutoCloseable {
                         view.totals(collection).owned(),
                         view.totals(collection).ownedBytes(),
                         collection.options(),
-                        plan.isRevert() ? new BsonArray() : indexesOfCopy(plan, collection)));
+                        plan.isRevert() ? new BsonArray() : indexesOfCopy(plan, convertsIndexes, collection)));
     }
 
     /** Lets the oplog be truncated up to the position that all recipients have stored. */
@@ -175,13 +175,14 @@ final class ReshardDonor implements AutoCloseable {
     }
 
     /** Returns the collection's indexes, and one for the new key. */
-    private static BsonArray indexesOfCopy(ReshardPlan plan, CollectionEntry entry) {
+    private static BsonArray indexesOfCopy(ReshardPlan plan, boolean convertsIndexes, CollectionEntry entry) {
         if (entry.indexes().stream().anyMatch(index -> !index.isReady())) {
             throw BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
                     "Cannot reshard '%s' during an index build. Retry when the build finishes.", plan.namespace());
         }
         // One shard alone keeps any index unique, and has no use for the order of keys.
-        SupportingIndex rules = new SupportingIndex(plan.namespace(), plan.key(), false, true, plan.splittable());
+        SupportingIndex rules =
+                new SupportingIndex(plan.namespace(), plan.key(), false, true, plan.splittable() && !convertsIndexes);
         if (plan.splittable()) {
             rules.checkSplittable(entry);
             rules.checkCollation(entry, plan.simpleCollation());

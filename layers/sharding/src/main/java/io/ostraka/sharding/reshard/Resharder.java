@@ -102,7 +102,8 @@ public final class Resharder implements AutoCloseable {
                                 .digest(request, operation))),
                 step(DescribeRequest.NAME, DescribeRequest::parse, (request, _) -> {
                     try (View view = parts.views().open()) {
-                        return reply(ReshardDonor.describe(request.plan(), recipient.self(), view));
+                        return reply(ReshardDonor.describe(
+                                request.plan(), request.convertsIndexes(), recipient.self(), view));
                     }
                 }),
                 step(

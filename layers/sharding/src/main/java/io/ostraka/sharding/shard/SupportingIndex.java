@@ -162,7 +162,7 @@ public record SupportingIndex(
                     && entry.globalIndexes().stream()
                             .noneMatch(global -> global.name().equals(index.name()))) {
                 throw INVALID_OPTIONS.because(
-                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with. A global index has no such limit: see the shardCollection option globalUniqueIndexes",
+                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with. A global index has no such limit: add the option globalUniqueIndexes: true to shardCollection or reshardCollection",
                         namespace,
                         index.definition().keyPattern().toBson(),
                         key,

@@ -294,8 +294,7 @@ class GlobalIndexTest {
         users.insertOne(user(50, 1, 15));
         assertThatThrownBy(() -> create("{key: {other: 1}, name: 'other', global: true}, " + EMAIL))
                 .hasMessageContainingAll("E11000", "{ email: 15 }");
-        for (String spec :
-                List.of("key: {a: 'text'}", "key: {a: 'hashed'}", "key: {'$**': 1}", "key: {a: 1}, hidden: true")) {
+        for (String spec : List.of("key: {a: 'text'}", "key: {a: 'hashed'}", "key: {'$**': 1}")) {
             assertThatThrownBy(() -> create("{name: 'a', global: true, " + spec + "}"))
                     .hasMessageContaining("cannot be global");
         }
@@ -455,9 +454,6 @@ class GlobalIndexTest {
             MongoCollection<Document> direct =
                     shard.getDatabase(database.getName()).getCollection("users");
             assertThatThrownBy(() -> direct.dropIndex("email_1")).hasMessageContaining("through a router");
-            assertThatThrownBy(() -> shard.getDatabase(database.getName())
-                            .runCommand(Document.parse("{collMod: 'users', index: {name: 'email_1', hidden: true}}")))
-                    .hasMessageContaining("through a router");
             direct.updateOne(Filters.eq("_id", 1), Updates.set("other", 1));
             assertThatThrownBy(() -> direct.deleteMany(new Document())).hasMessageContaining("through a router");
             session.startTransaction();
@@ -470,8 +466,7 @@ class GlobalIndexTest {
                 "{findAndModify: '#', remove: true}",
                 "{renameCollection: '@.#', to: '@.x'}",
                 "{reshardCollection: '@.#', key: {d: 1}}",
-                "{collMod: '#', validator: {x: 1}}",
-                "{collMod: 'users', index: {name: 'email_1', hidden: true}}")) {
+                "{collMod: '#', validator: {x: 1}}")) {
             assertThatThrownBy(() -> run(command.replace("#", entries)), "%s", command)
                     .hasMessageMatching(".*(global index|only the server).*");
         }

@@ -3,13 +3,13 @@ package io.ostraka.node.command.collection;
 import static io.ostraka.core.error.ErrorCode.CANNOT_CONVERT_INDEX_TO_UNIQUE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
+import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
@@ -77,10 +77,9 @@ final class DuplicateKeyFinder {
     }
 
     private void checkPlaced(Ownership ownership) {
-        RawDocument pattern = index.definition().keyPattern();
-        if (!ownership.key().isSupportedBy(pattern.toBson())
-                || ownership.key().hasHashed()
-                || !index.definition().collation().isSimple()) {
+        if (!ShardedUniqueness.isEnforceable(index.definition(), ownership.key())
+                && ownership.globalIndexes().stream()
+                        .noneMatch(global -> global.name().equals(index.name()))) {
             throw INVALID_OPTIONS.because(
                     "Cannot make index %s unique: on a sharded collection, a unique index must start with the"
                             + " shard key %s",

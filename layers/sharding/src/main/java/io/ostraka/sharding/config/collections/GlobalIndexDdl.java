@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.collections;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.index.IndexDefinition;
@@ -17,7 +18,7 @@ import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -56,6 +57,7 @@ final class GlobalIndexDdl {
             case "createIndexes" -> create(command, locally);
             case "dropIndexes" ->
                 collection.globalIndexes().isEmpty() ? locally.apply(command) : drop(command, locally);
+            case "collMod" -> modify(command, locally);
             default -> locally.apply(command);
         };
     }
@@ -64,27 +66,31 @@ final class GlobalIndexDdl {
     static void checkLocalChange(CollectionRow collection, BsonDocument command) {
         for (BsonValue spec :
                 collection.isUnsplittable() ? new BsonArray() : command.getArray("indexes", new BsonArray())) {
-            // The router allowed it because it was global, but it may have been dropped since.
-            IndexDefinition wanted = definition(spec.asDocument());
-            if (wanted.unique()
-                    && collection.globalIndexes().stream()
-                            .noneMatch(index -> index.name().equals(wanted.name()) && index.isSettled())) {
-                ShardedUniqueness.check(wanted, collection.key(), ErrorCode.CANNOT_CREATE_INDEX);
-            }
+            checkUnique(collection, spec.asDocument(), StoredGlobalIndex::isSettled);
         }
         for (StoredGlobalIndex index : collection.globalIndexes()) {
             BsonValue target = command.get("index");
             if (command.getFirstKey().equals("collMod")
                     && target instanceof BsonDocument change
-                    && !Set.of("name", "keyPattern", "expireAfterSeconds").containsAll(change.keySet())
-                    && (selects(change.get("name"), index) || selects(change.get("keyPattern"), index))) {
-                throw ErrorCode.INVALID_OPTIONS.because(
-                        "collMod can change only expireAfterSeconds of global index %s", index.name());
+                    && (selects(change.get("name"), index) || selects(change.get("keyPattern"), index))
+                    && !index.isSettled()) {
+                StoredGlobalIndex.checkSettled(collection.document());
             }
             if (command.getFirstKey().equals("dropIndexes")
                     && (selects(target, index) || (new BsonString("*").equals(target) && !index.isSettled()))) {
                 throw ErrorCode.STALE_CONFIG.because("Index %s became global during the operation", index.name());
             }
+        }
+    }
+
+    /** Rejects a unique index that neither single shards nor a global index of its name would enforce. */
+    private static void checkUnique(
+            CollectionRow collection, BsonDocument spec, Predicate<StoredGlobalIndex> enforces) {
+        IndexDefinition wanted = collection.resolveIndex(spec);
+        if (wanted.uniqueness() != IndexDefinition.Uniqueness.NONE
+                && collection.globalIndexes().stream()
+                        .noneMatch(index -> index.name().equals(wanted.name()) && enforces.test(index))) {
+            ShardedUniqueness.check(wanted, collection.key(), ErrorCode.CANNOT_CREATE_INDEX);
         }
     }
 
@@ -99,11 +105,108 @@ final class GlobalIndexDdl {
         };
     }
 
+    private BsonDocument modify(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+        BsonDocument change = command.getDocument("index", new BsonDocument());
+        if (change.isEmpty()
+                || (collection.globalIndexes().isEmpty()
+                        && collection.globalUniqueIndexes().isEmpty())) {
+            return locally.apply(command);
+        }
+        List<IndexDefinition> selected = localIndexes(services, collection, operation).stream()
+                .map(GlobalIndexDdl::definition)
+                .filter(index -> change.get("keyPattern") instanceof BsonDocument key
+                        ? IndexDefinition.fields(RawDocument.of(key)).equals(index.fields())
+                        : new BsonString(index.name()).equals(change.get("name")))
+                .toList();
+        if (selected.size() != 1 || selected.getFirst().isId()) {
+            return locally.apply(command);
+        }
+        IndexDefinition local = selected.getFirst();
+        Optional<StoredGlobalIndex> global = collection.globalIndexes().stream()
+                .filter(index -> index.name().equals(local.name()))
+                .findFirst();
+        if ((change.containsKey("unique") || change.containsKey("prepareUnique"))
+                && (global.isPresent()
+                        || (collection.globalUniqueIndexes().isPresent()
+                                && !ShardedUniqueness.isEnforceable(local, collection.key())))) {
+            checkFormat(local);
+            return new UniqueIndexConversion(services, jobs, collection, local, operation).run(command);
+        }
+        if (global.isEmpty() || !change.containsKey("hidden")) {
+            return locally.apply(command);
+        }
+        checkFormat(local);
+        BsonDocument reply = locally.apply(command);
+        catalog.update(namespace, global.get(), index -> index.with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE));
+        var _ = jobs.awaitSettled(namespace, global.get(), operation);
+        return reply;
+    }
+
+    private void checkFormat(IndexDefinition index) {
+        if (!DataFormat.GLOBAL_INDEX_COLL_MOD.isAllowedIn(services.store().formatVersion())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Global index %s needs the current data format for hidden or prepareUnique. Finish the upgrade with setFeatureCompatibilityVersion.",
+                    index.name());
+        }
+    }
+
+    /** Returns where the entries of an index go, if it is to be global. */
+    private static Optional<GlobalOption> globalOption(CollectionRow collection, BsonDocument spec) {
+        return GlobalOption.ofIndex(spec)
+                .or(() -> collection
+                        .globalUniqueIndexes()
+                        .filter(_ -> ShardedUniqueness.needsGlobal(collection.resolveIndex(spec), collection.key())));
+    }
+
+    /**
+     * Sharding an empty collection creates a plain index on the shard key. If the schema has a unique one of that name, the
+     * plain one becomes unique, because it cannot be dropped.
+     */
+    private void convertShardKeyIndex(BsonDocument spec, UnaryOperator<BsonDocument> locally) {
+        IndexDefinition wanted = collection.resolveIndex(spec);
+        if (!wanted.unique()
+                || !wanted.supports(collection.key())
+                || wanted.fields().size() != collection.key().size()
+                || localIndexes(services, collection, operation).stream()
+                        .map(GlobalIndexDdl::definition)
+                        .noneMatch(index -> index.name().equals(wanted.name())
+                                && !index.unique()
+                                && index.withUniqueness(wanted.uniqueness()).isSameIndex(wanted))
+                || collection.globalIndexes().stream()
+                        .anyMatch(index -> index.name().equals(wanted.name()))) {
+            return;
+        }
+        var _ = locally.apply(UniqueIndexConversion.collMod(namespace, wanted.name(), "prepareUnique", true));
+        try {
+            var _ = locally.apply(UniqueIndexConversion.collMod(namespace, wanted.name(), "unique", true));
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.CANNOT_CONVERT_INDEX_TO_UNIQUE) {
+                throw e;
+            }
+            var _ = locally.apply(UniqueIndexConversion.collMod(namespace, wanted.name(), "prepareUnique", false));
+            throw ErrorCode.DUPLICATE_KEY
+                    .because(
+                            "E11000 duplicate key error collection: %s index: %s. 'violations' lists the documents.",
+                            namespace, wanted.name())
+                    .with(e.extra());
+        }
+    }
+
     private BsonDocument create(BsonDocument command, UnaryOperator<BsonDocument> locally) {
         List<BsonDocument> specs =
                 command.getArray("indexes").stream().map(BsonValue::asDocument).toList();
+        // Rejects a unique index that is not to be global before any other is built.
+        for (BsonDocument spec : specs) {
+            if (globalOption(collection, spec).isEmpty()) {
+                checkUnique(collection, spec, _ -> true);
+            }
+        }
+        if (collection.globalUniqueIndexes().isPresent()) {
+            specs.forEach(spec -> convertShardKeyIndex(spec, locally));
+        }
         if (collection.globalIndexes().isEmpty()
-                && specs.stream().allMatch(spec -> GlobalOption.ofIndex(spec).isEmpty())) {
+                && specs.stream()
+                        .allMatch(spec -> globalOption(collection, spec).isEmpty())) {
             return locally.apply(command);
         }
         List<StoredGlobalIndex> added = new ArrayList<>();
@@ -114,13 +217,7 @@ final class GlobalIndexDdl {
             return existing;
         });
         try {
-            for (StoredGlobalIndex index : awaited) {
-                Optional<CommandException> failure = jobs.awaitSettled(namespace, index, operation);
-                if (catalog.find(namespace, index).isEmpty()) {
-                    throw failure.orElseGet(() -> ErrorCode.INDEX_BUILD_ABORTED.because(
-                            "The build of global index %s failed or was aborted by a drop", index.name()));
-                }
-            }
+            awaited.forEach(index -> jobs.awaitBuilt(namespace, index, operation));
             BsonDocument reply = locally.apply(command);
             if (!added.isEmpty()) {
                 reply.getDocument("replies")
@@ -152,7 +249,7 @@ final class GlobalIndexDdl {
         }
         List<StoredGlobalIndex> all = new ArrayList<>(current.globalIndexes());
         for (BsonDocument given : specs) {
-            Optional<GlobalOption> option = GlobalOption.ofIndex(given);
+            Optional<GlobalOption> option = globalOption(current, given);
             BsonDocument spec = (definition(given).isId() ? existing.getFirst() : given).clone();
             spec.remove(GlobalOption.INDEX);
             BsonString name = spec.getString("name");
@@ -161,14 +258,17 @@ final class GlobalIndexDdl {
                     .findFirst()
                     .orElse(null);
             if (known != null) {
-                if (option.flatMap(GlobalOption::zone).isPresent()
-                        && !option.get().zone().equals(known.zone())) {
+                Optional<String> zone = GlobalOption.ofIndex(given).flatMap(GlobalOption::zone);
+                if (zone.isPresent() && !zone.equals(known.zone())) {
                     throw ErrorCode.INDEX_OPTIONS_CONFLICT.because(
                             "Global index %s already exists with a different zone", known.name());
                 }
                 awaited.add(known);
             } else if (option.isPresent()) {
                 StoredGlobalIndex.checkKind(definition(spec));
+                if (definition(spec).hidden() || definition(spec).uniqueness() == IndexDefinition.Uniqueness.PREPARED) {
+                    checkFormat(definition(spec));
+                }
                 var _ = option.get().eligibleShards(services.catalog());
                 if (current.document().containsKey("timeseriesFields")) {
                     throw ErrorCode.CANNOT_CREATE_INDEX.because(

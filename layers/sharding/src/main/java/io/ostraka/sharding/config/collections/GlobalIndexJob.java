@@ -107,7 +107,14 @@ final class GlobalIndexJob {
             case READY -> {
                 if (index.has(StoredGlobalIndex.DROP)) {
                     enter(State.DROPPING);
+                } else if (index.has(StoredGlobalIndex.CONVERTING)) {
+                    catalog.update(
+                            namespace,
+                            index,
+                            current -> current.in(State.BUILDING)
+                                    .withOptions(options -> options.withUniqueness(IndexDefinition.Uniqueness.UNIQUE)));
                 } else {
+                    copyHidden();
                     callOwners(new RefreshPlacementRequest(namespace, false).toBson());
                     enter(State.READY); // Clears the publishing flag.
                 }
@@ -124,9 +131,20 @@ final class GlobalIndexJob {
         catalog.update(namespace, index, current -> current.in(next));
     }
 
+    /** Routers do not look up keys in an index whose local part is hidden. */
+    private void copyHidden() {
+        localIndex()
+                .map(spec -> IndexDefinition.parse(RawDocument.of(spec)).hidden())
+                .filter(hidden -> hidden != index.definition().hidden())
+                .ifPresent(hidden -> catalog.update(
+                        namespace, index, current -> current.withOptions(options -> options.withHidden(hidden))));
+    }
+
     private void prepare() {
         GlobalIndexDdl.checkNotCapped(services, collection, operation);
-        if (!IndexDefinition.parse(RawDocument.of(index.spec())).isId()) {
+        if (index.has(StoredGlobalIndex.MODIFIES_LOCAL)) {
+            modifyLocally("prepareUnique", true);
+        } else if (!index.definition().isId()) {
             changeLocally("createIndexes", "indexes", new BsonArray(List.of(index.spec())));
         }
         BsonDocument resolved = localIndex()
@@ -143,16 +161,20 @@ final class GlobalIndexJob {
     private void build() {
         createEntries();
         publish();
-        if (scan(index.document()
+        if (!scan(index.document()
                 .getDocument(StoredGlobalIndex.PROGRESS, new BsonDocument())
                 .clone())) {
-            catalog.update(
-                    namespace,
-                    index,
-                    current -> current.in(State.READY)
-                            .with(StoredGlobalIndex.LAYOUT, layoutOf(collection))
-                            .with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE));
+            return;
         }
+        boolean dryRun = index.has(StoredGlobalIndex.DRY_RUN);
+        if (index.has(StoredGlobalIndex.CONVERTING) && !dryRun) {
+            modifyLocally("unique", true);
+        }
+        catalog.update(
+                namespace,
+                index,
+                current -> (dryRun ? current.unconverted() : current.finished())
+                        .with(StoredGlobalIndex.LAYOUT, layoutOf(collection)));
     }
 
     /** Rewrites the entries after a change of the shard key. A migration can hide documents from the scan, which then repeats. */
@@ -205,6 +227,9 @@ final class GlobalIndexJob {
                     throw e;
                 }
             }
+        } else if ((index.isPrepared() || index.has(StoredGlobalIndex.CONVERTING))
+                && localIndex().isPresent()) {
+            modifyLocally("prepareUnique", false);
         }
         var _ = new CollectionDdlCommands(services, operation).drop(index.entries(), Optional.empty(), operation);
         catalog.update(
@@ -234,6 +259,21 @@ final class GlobalIndexJob {
         return GlobalIndexDdl.localIndexes(services, collection, operation).stream()
                 .filter(spec -> spec.getString("name").getValue().equals(index.name()))
                 .findFirst();
+    }
+
+    private void modifyLocally(String option, boolean value) {
+        BsonDocument command = UniqueIndexConversion.collMod(namespace, index.name(), option, value);
+        // As if the collection were on one shard, so that its shard key does not forbid the change.
+        var _ = services.driver()
+                .run(
+                        new ChangeCollection(new ChangeCollection.Request(
+                                namespace,
+                                collection.uuid(),
+                                collection.generation(),
+                                collection.key(),
+                                /* splittable= */ false,
+                                command)),
+                        operation.deadline());
     }
 
     private void changeLocally(String name, String field, BsonValue value) {

@@ -6,7 +6,6 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
 import io.ostraka.command.transaction.GlobalIndexRequests.ScanPosition;
 import io.ostraka.command.transaction.GlobalIndexWorker;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -117,6 +116,15 @@ public final class GlobalIndexService implements AutoCloseable {
         return failure;
     }
 
+    /** Waits for a build. Throws if the index is then gone. */
+    void awaitBuilt(Namespace namespace, StoredGlobalIndex index, Operation operation) {
+        Optional<CommandException> failure = awaitSettled(namespace, index, operation);
+        if (catalog.find(namespace, index).isEmpty()) {
+            throw failure.orElseGet(() -> ErrorCode.INDEX_BUILD_ABORTED.because(
+                    "The build of global index %s failed or was aborted by a drop", index.name()));
+        }
+    }
+
     private Running job(Namespace namespace, StoredGlobalIndex index) {
         Running job = running.compute(index.entries(), (_, known) -> {
             AtomicReference<String> lastError = new AtomicReference<>("");
@@ -156,7 +164,12 @@ public final class GlobalIndexService implements AutoCloseable {
                         : e;
                 if (failsBuild(collection, index, error, repeated)) {
                     failure = Optional.of(error);
-                    catalog.update(namespace, index, current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE));
+                    catalog.update(
+                            namespace,
+                            index,
+                            current -> current.has(StoredGlobalIndex.CONVERTING)
+                                    ? current.unconverted()
+                                    : current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE));
                 } else {
                     String reason = String.valueOf(e.getMessage());
                     if (!reason.equals(lastError.getAndSet(reason))) {
@@ -177,8 +190,9 @@ public final class GlobalIndexService implements AutoCloseable {
     /** A converted index never gives up, because its local index would stay without being enforced across shards. */
     private static boolean failsBuild(
             CollectionRow collection, StoredGlobalIndex index, CommandException error, boolean repeated) {
-        IndexDefinition definition = IndexDefinition.parse(RawDocument.of(index.spec()));
+        IndexDefinition definition = index.definition();
         boolean converted = !index.has(StoredGlobalIndex.DROP_LOCAL)
+                && !index.has(StoredGlobalIndex.CONVERTING)
                 && definition.unique()
                 && !definition.isId()
                 && !ShardedUniqueness.isEnforceable(definition, collection.key());
@@ -192,8 +206,10 @@ public final class GlobalIndexService implements AutoCloseable {
                                 && error.code() != ErrorCode.MAX_TIME_MS_EXPIRED;
                     case BUILDING ->
                         error.code() == ErrorCode.DUPLICATE_KEY
+                                || error.code() == ErrorCode.CANNOT_CONVERT_INDEX_TO_UNIQUE
                                 || (!converted
                                         && (repeated
+                                                || error.code() == ErrorCode.INVALID_OPTIONS
                                                 || error.code() == ErrorCode.TRANSACTION_TOO_LARGE
                                                 || error.code() == ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION
                                                 || error.code() == ErrorCode.OUT_OF_DISK_SPACE));

@@ -19,6 +19,7 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.ddl.RefineShardKey;
+import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import java.util.Optional;
 import org.bson.BsonDocument;
 
@@ -34,10 +35,12 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
     record Request(Namespace namespace, ShardKey key, boolean checkUniqueness) {}
 
     private final ConfigServices services;
+    private final GlobalUniqueIndexes uniqueIndexes;
 
-    public RefineCommand(ConfigServices services) {
+    public RefineCommand(ConfigServices services, GlobalUniqueIndexes uniqueIndexes) {
         super(ShardingSpecs.REFINE_COLLECTION_SHARD_KEY.forwarded().withParser(RefineCommand::parseRequest));
         this.services = services;
+        this.uniqueIndexes = uniqueIndexes;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -72,6 +75,17 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
         }
         if (row.key().equals(longer)) {
             return RawDocument.EMPTY;
+        }
+        if (row.globalUniqueIndexes().isPresent()
+                && owner.isPresent()
+                && uniqueIndexes.needConversion(row, longer, operation)) {
+            // A key without an index is rejected before any index becomes global.
+            var _ = services.shards()
+                    .call(
+                            owner.get(),
+                            new CheckKeyIndexRequest(request.namespace, longer, row.unique(), false).toBson(false),
+                            operation.deadline());
+            var _ = uniqueIndexes.convert(row, longer, row.globalUniqueIndexes().get(), operation);
         }
         services.log(
                 "refineCollectionShardKey.start",

@@ -74,6 +74,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             Set<ShardingOption> options,
             Optional<BsonDocument> timeseries,
             Optional<GlobalOption> conversion,
+            boolean disablesConversion,
             Optional<ColocationOption> colocation) {
         Request(
                 Namespace namespace,
@@ -81,7 +82,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 long numInitialChunks,
                 Set<ShardingOption> options,
                 Optional<BsonDocument> timeseries) {
-            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty(), Optional.empty());
+            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty(), false, Optional.empty());
         }
 
         boolean has(ShardingOption option) {
@@ -117,10 +118,6 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         "A shard key with defaults cannot be unique: a unique index treats missing and null as "
                                 + "equal, but they can be on different shards");
             }
-            if (unique && conversion.isPresent()) {
-                throw INVALID_OPTIONS.because(
-                        "unique cannot be combined with globalUniqueIndexes. Create a unique index on the shard key instead.");
-            }
             if (colocation.flatMap(ColocationOption::target).isPresent()
                     && (numInitialChunks != 0 || options.contains(ShardingOption.PRESPLIT_HASHED_ZONES))) {
                 throw INVALID_OPTIONS.because(
@@ -138,16 +135,16 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     private final Zones zones;
     private final ChunkMigrations moves;
     private final Colocation colocation;
-    private final GlobalIndexService globalIndexes;
+    private final GlobalUniqueIndexes uniqueIndexes;
 
     public ShardCollectionCommand(
-            ConfigServices services, Zones zones, GlobalIndexService globalIndexes, ChunkMigrations moves) {
+            ConfigServices services, Zones zones, GlobalUniqueIndexes uniqueIndexes, ChunkMigrations moves) {
         super(ShardingSpecs.SHARD_COLLECTION.forwarded().withParser(ShardCollectionCommand::parseRequest));
         this.services = services;
         this.zones = zones;
         this.moves = moves;
         colocation = new Colocation(services, moves);
-        this.globalIndexes = globalIndexes;
+        this.uniqueIndexes = uniqueIndexes;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -169,9 +166,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         if (fields.bool("implicitlyCreateIndex", true)) {
             options.add(ShardingOption.IMPLICITLY_CREATE_INDEX);
         }
-        Optional<GlobalOption> conversion = fields.value(GlobalOption.CONVERSION)
-                .flatMap(value ->
-                        GlobalOption.parse(new BsonDocument(GlobalOption.CONVERSION, value), GlobalOption.CONVERSION));
+        Optional<GlobalOption> conversion = GlobalOption.ofCommand(fields);
         if (fields.bool("enforceUniquenessCheck", true) && conversion.isEmpty()) {
             options.add(ShardingOption.ENFORCE_UNIQUENESS_CHECK);
         }
@@ -185,6 +180,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 options,
                 fields.document("timeseries").map(RawDocument::toBson),
                 conversion,
+                conversion.isEmpty() && fields.value(GlobalOption.CONVERSION).isPresent(),
                 ColocationOption.parse(fields));
     }
 
@@ -194,14 +190,10 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         var _ = group(request);
         RawDocument reply = shard(request, operation);
         if (request.conversion.isPresent()) {
-            for (StoredGlobalIndex index : services.catalog()
-                    .collection(request.namespace)
-                    .map(CollectionRow::globalIndexes)
-                    .orElse(List.of())) {
-                globalIndexes.awaitSettled(request.namespace, index, operation).ifPresent(failure -> {
-                    throw failure;
-                });
-            }
+            CollectionRow sharded = CollectionLookup.sharded(services, request.namespace, operation);
+            var _ = uniqueIndexes.convert(sharded, sharded.key(), request.conversion.get(), operation);
+        } else if (request.disablesConversion) {
+            uniqueIndexes.store(CollectionLookup.sharded(services, request.namespace, operation), Optional.empty());
         }
         request.colocation.ifPresent(option -> {
             CollectionRow sharded = CollectionLookup.sharded(services, request.namespace, operation);
@@ -386,13 +378,17 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                     "presplitHashedZones requires an empty collection, but '%s' has documents", request.namespace);
         }
         List<StoredGlobalIndex> converted = request.conversion
-                .map(option -> StoredGlobalIndex.convert(
-                        request.namespace,
-                        services.ids().objectId(),
-                        new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)),
-                        key,
-                        option.zone(),
-                        /* maintainAtOnce= */ false))
+                .map(option -> {
+                    BsonArray indexes = new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation));
+                    ShardCollection.checkUniqueKey(request.namespace, key, request.options, indexes);
+                    return StoredGlobalIndex.convert(
+                            request.namespace,
+                            services.ids().objectId(),
+                            indexes,
+                            key,
+                            option.zone(),
+                            /* maintainAtOnce= */ false);
+                })
                 .orElse(List.of());
         boolean done = services.driver()
                 .betweenMigrations(
@@ -402,7 +398,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                                         request.namespace,
                                         row.uuid(),
                                         new CollectionRow.Form(
-                                                key, request.has(ShardingOption.UNIQUE), false, converted),
+                                                key,
+                                                request.has(ShardingOption.UNIQUE),
+                                                false,
+                                                converted,
+                                                request.conversion),
                                         new Generation(
                                                 services.ids().objectId(),
                                                 services.store().tick()),

@@ -8,10 +8,14 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
+import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.catalog.RetainedLayout;
@@ -20,6 +24,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
+import io.ostraka.sharding.protocol.TrialRequests.DescribeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,9 +40,11 @@ public final class ReshardCommands {
     private final ConfigServices services;
     private final ReshardingOperations copies;
     private final ReversibleResharding reversible;
+    private final UniqueIndexes uniqueIndexes;
 
-    public ReshardCommands(ConfigServices services) {
+    public ReshardCommands(ConfigServices services, UniqueIndexes uniqueIndexes) {
         this.services = services;
+        this.uniqueIndexes = uniqueIndexes;
         reversible = new ReversibleResharding(services);
         this.copies = new ReshardingOperations(services);
     }
@@ -50,6 +57,7 @@ public final class ReshardCommands {
             boolean force,
             OptionalLong reversibleSeconds,
             Optional<ReshardEstimate.Rates> dryRun,
+            Optional<GlobalOption> globalUniqueIndexes,
             BsonDocument body) {}
 
     public List<Command<?>> all() {
@@ -115,6 +123,7 @@ public final class ReshardCommands {
                 fields.bool("forceRedistribution", false),
                 ReversibleResharding.parse(fields),
                 ReshardEstimate.Rates.parse(fields),
+                GlobalOption.ofCommand(fields),
                 asked(fields));
     }
 
@@ -145,7 +154,12 @@ public final class ReshardCommands {
             return retainedLayout(namespace);
         }
         boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
+        var _ = request.globalUniqueIndexes().map(option -> option.eligibleShards(services.catalog()));
         if (sameKey && !request.force()) {
+            if (request.dryRun().isEmpty() && request.globalUniqueIndexes().isPresent()) {
+                var _ = uniqueIndexes.convert(
+                        row, row.key(), request.globalUniqueIndexes().get(), operation);
+            }
             return request.dryRun()
                     .map(new ReshardEstimate(row.key(), List.of())::toBson)
                     .orElseGet(BsonDocument::new);
@@ -158,15 +172,53 @@ public final class ReshardCommands {
                                 : HashSelection.forCopy(
                                         services, request.wanted().key()));
         ReshardPlan plan = plan(row, wanted, request.simpleCollation(), operation);
+        Optional<GlobalOption> setting = request.globalUniqueIndexes().or(row::globalUniqueIndexes);
+        if (request.dryRun().isEmpty()) {
+            plan = withGlobalIndexes(plan, row, setting, operation);
+        }
         if (request.reversibleSeconds().isPresent()) {
             plan = reversible.addReversal(plan, row, request.reversibleSeconds().getAsLong());
         }
         if (request.dryRun().isPresent()) {
-            return new ReshardDryRun(services, plan, operation)
+            boolean converts = setting.isPresent() && needsConversion(row, plan, operation);
+            return new ReshardDryRun(services, plan, converts, operation)
                     .run(request.dryRun().get());
         }
         var _ = copies.run(plan, request.body(), operation);
         return retainedLayout(namespace);
+    }
+
+    /** Makes the unique indexes global that the new key requires, while the present key still enforces them. */
+    private ReshardPlan withGlobalIndexes(
+            ReshardPlan plan, CollectionRow row, Optional<GlobalOption> setting, Operation operation) {
+        if (setting.isEmpty()) {
+            return plan;
+        }
+        boolean converts = needsConversion(row, plan, operation);
+        if (!converts && setting.equals(row.globalUniqueIndexes())) {
+            return plan;
+        }
+        // A request that would be rejected must change no index.
+        ColocationGroup.reject(services.catalog(), row.namespace(), "reshard or unshard");
+        BsonDocument describe = new DescribeRequest(plan, converts).toBson();
+        services.changes()
+                .owners(row.namespace(), row.generation())
+                .forEach(shard -> services.shards().call(shard, describe, operation.deadline()));
+        return copies.plan(
+                uniqueIndexes.convert(row, plan.key(), setting.get(), operation),
+                new ReshardingOperations.Form(
+                        plan.key(), plan.parts(), plan.zones(), plan.simpleCollation(), Purpose.RESHARD));
+    }
+
+    private boolean needsConversion(CollectionRow row, ReshardPlan plan, Operation operation) {
+        boolean needed = uniqueIndexes.needConversion(row, plan.key(), operation);
+        if (needed
+                && !DataFormat.GLOBAL_INDEXES_FOR_RESHARDING.isAllowedIn(
+                        services.store().formatVersion())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Resharding with globalUniqueIndexes needs the current data format. Finish the upgrade with setFeatureCompatibilityVersion.");
+        }
+        return needed;
     }
 
     private BsonDocument retainedLayout(Namespace namespace) {
@@ -184,7 +236,8 @@ public final class ReshardCommands {
             boolean simpleCollation,
             BsonDocument body,
             Operation operation) {
-        return copies.run(plan(row, wanted, simpleCollation, operation), body, operation);
+        ReshardPlan plan = plan(row, wanted, simpleCollation, operation);
+        return copies.run(withGlobalIndexes(plan, row, row.globalUniqueIndexes(), operation), body, operation);
     }
 
     private ReshardPlan plan(

@@ -30,9 +30,11 @@ final class ReshardDryRun {
 
     private final ConfigServices services;
     private final ReshardPlan plan;
+    private final boolean convertsIndexes;
     private final Operation operation;
 
-    ReshardDryRun(ConfigServices services, ReshardPlan plan, Operation operation) {
+    ReshardDryRun(ConfigServices services, ReshardPlan plan, boolean convertsIndexes, Operation operation) {
+        this.convertsIndexes = convertsIndexes;
         this.services = services;
         this.plan = plan;
         this.operation = operation;
@@ -42,7 +44,9 @@ final class ReshardDryRun {
         ReshardEstimate estimate = new ReshardEstimate(plan.key(), plan.parts());
         List<ShardId> shards =
                 services.catalog().shards().stream().map(ShardRow::id).toList();
-        BsonDocument sample = new ReshardEstimateRequest(plan.namespace(), plan.key(), plan.simpleCollation()).toBson();
+        BsonDocument sample = new ReshardEstimateRequest(
+                        plan.namespace(), plan.key(), plan.simpleCollation(), convertsIndexes)
+                .toBson();
         shards.forEach(shard -> estimate.add(
                 shard,
                 ReshardEstimateReply.parse(services.shards()
@@ -53,8 +57,8 @@ final class ReshardDryRun {
                     .deadline()
                     .atMost(Math.min(TRIAL_MILLIS, operation.deadline().nanosLeft() / 2_000_000));
             try {
-                List<DonateReply> donors =
-                        DonateReply.parseAll(call(shards, _ -> new DescribeRequest(plan).toBson(), deadline));
+                List<DonateReply> donors = DonateReply.parseAll(
+                        call(shards, _ -> new DescribeRequest(plan, convertsIndexes).toBson(), deadline));
                 call(
                                 donors.isEmpty() ? List.of() : plan.recipients(),
                                 shard -> new TrialRequest(ReshardReceiveRequest.of(plan, donors, shard)).toBson(),
@@ -65,6 +69,10 @@ final class ReshardDryRun {
                 operation.checkAlive();
                 estimate.warn("The times use default rates, because the trial copy failed: " + e.getMessage());
             }
+        }
+        if (convertsIndexes) {
+            estimate.warn(
+                    "Unique indexes become global before the copy starts. The estimate omits their build and their entries.");
         }
         return estimate.toBson(rates);
     }
