@@ -62,10 +62,11 @@ function ranking(candidates) {
 export function reportContent(report) {
   const [best] = report.candidates;
   return [
+    report.inputWarnings.length > 0 && paragraphs("p.warning", report.inputWarnings),
     best && withClass(keyPattern(best.key), "headline"),
     paragraphs("p", report.recommendation),
     best && [command(report.commands.join("\n")), ranking(report.candidates)],
-    report.queryChanges.length > 0 && [element("h3", "Queries to change"), paragraphs("p", report.queryChanges)],
+    report.queryChanges.length > 0 && [element("h3", "Broadcast queries"), paragraphs("p", report.queryChanges)],
     paragraphs("p.muted", [
       `Based on ${count(report.documents.sampled, "document")} and ${count(report.queries.sampled, "query sample")}, projected to ${bytes(report.projectedBytes)} on ${report.shards} shards.`,
       ...report.notes,

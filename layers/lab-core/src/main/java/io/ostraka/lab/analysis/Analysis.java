@@ -8,16 +8,10 @@ import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
-import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
-import io.ostraka.lab.model.SampledDocument;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.simulation.IndexedLookups;
 import io.ostraka.lab.simulation.ShardLogs;
-import io.ostraka.query.expression.Variables;
-import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.filter.Filters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,12 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,6 +34,7 @@ import org.jspecify.annotations.NullMarked;
  * @param blocked the keys that only unique indexes rule out, best first
  * @param rejected the impossible keys and their reasons
  * @param requested the keys that the user named, and the current one
+ * @param warnings the signs that the input misrepresents the application
  * @param doubts the notes about assumptions that the recommendation depends on
  */
 @NullMarked
@@ -52,6 +45,7 @@ public record Analysis(
         List<Candidate> blocked,
         Map<ShardKey, String> rejected,
         Set<ShardKey> requested,
+        List<String> warnings,
         List<String> doubts,
         List<String> notes) {
     /** Each evaluation holds the keys of the whole sample, so memory limits how many run at once. */
@@ -76,7 +70,7 @@ public record Analysis(
         UpdateEffects updates = new UpdateEffects(input.sample(), input.queries());
         InsertionOrder order = new InsertionOrder(
                 input.sample(), options.time, input.collection().timeField(), scenario.shards());
-        Dataset logged = input.with(order.sample(), withJoinValues(updates.queries(), order.sample()));
+        Dataset logged = input.with(order.sample(), UnknownValues.fill(updates.queries(), order.sample()));
         Dataset data = logged.collection()
                 .currentKey()
                 .filter(key -> logged.isLoggedByShards()
@@ -136,10 +130,11 @@ public record Analysis(
                         field -> doubts.add(
                                 "Updates that assign " + Formats.name(field)
                                         + " were assumed to change it. If they do not, add it to their filters; it may then be the better key."));
-        List<String> notes = Stream.of(data.notes(), order.notes(), doubts, Caveats.of(data, scenario, usage, possible))
+        List<String> notes = Stream.of(data.notes(), order.notes(), doubts, Caveats.of(data, scenario, possible))
                 .flatMap(List::stream)
                 .toList();
-        return new Analysis(data, scenario, possible, blocked, rejected, requested, doubts, notes);
+        return new Analysis(
+                data, scenario, possible, blocked, rejected, requested, InputWarnings.of(data, usage), doubts, notes);
     }
 
     private static Candidate worstCase(
@@ -183,7 +178,7 @@ public record Analysis(
                 .map(candidate -> Scorer.withinZone(candidate, data, usage))
                 .sorted(Comparator.comparingDouble(Candidate::score).reversed())
                 .toList();
-        return new Analysis(data, scenario, ranked, blocked, rejected, requested, doubts, notes);
+        return new Analysis(data, scenario, ranked, blocked, rejected, requested, warnings, doubts, notes);
     }
 
     /** Returns the sample in the order that a candidate was rated by. */
@@ -197,25 +192,6 @@ public record Analysis(
                                 .sorted(Comparator.comparing(document -> document.get(field), ValueOrder.ORDER))
                                 .toList()))
                 .orElse(data.sample());
-    }
-
-    /** A log does not show the values that a join looks up, so they are taken from sampled documents. */
-    private static List<Query> withJoinValues(List<Query> queries, Sample sample) {
-        SplittableRandom random = new SplittableRandom(1);
-        return queries.stream()
-                .map(query -> query.join()
-                        .map(join -> {
-                            SampledDocument document = sample.documents()
-                                    .get(random.nextInt(sample.documents().size()));
-                            BsonDocument equalities = new BsonDocument();
-                            join.foreignFields()
-                                    .forEach(field -> equalities.put(
-                                            field, new BsonDocument("$eq", document.get(FieldPath.of(field)))));
-                            return query.withFilter(Filters.normalize(new Filter.And(
-                                    List.of(query.filter(), FilterParser.parse(equalities, Variables.NONE)))));
-                        })
-                        .orElse(query))
-                .toList();
     }
 
     private static void requireField(String option, FieldPath field, Sample sample) {

@@ -91,7 +91,7 @@ final class Caveats {
         return notes;
     }
 
-    static List<String> of(Dataset data, Scenario scenario, FieldUsage usage, List<Candidate> candidates) {
+    static List<String> of(Dataset data, Scenario scenario, List<Candidate> candidates) {
         List<String> notes = new ArrayList<>();
         List<SampledDocument> documents = data.sample().documents();
         if (!data.collection().globalIndexes().isEmpty() && scenario.target() == Product.OSTRAKA) {
@@ -123,12 +123,6 @@ final class Caveats {
                 .ifPresent(
                         _ -> notes.add(
                                 "The sample has few documents per tenant, so the share of tenants affected by a lost shard is a lower bound."));
-        usage.fields().stream()
-                .limit(1)
-                .filter(field -> KeyRules.unusableValue(field, data.sample()).isEmpty()
-                        && KeyRules.absence(field, data.sample()).isPresent())
-                .forEach(field -> notes.add("No sampled document has the most queried field, " + Formats.name(field)
-                        + ". Check that the queries belong to this collection."));
 
         if (!candidates.isEmpty() && mayRiseUnnoticed(candidates.getFirst(), documents.getLast())) {
             notes.add(

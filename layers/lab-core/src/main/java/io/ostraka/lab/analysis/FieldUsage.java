@@ -40,7 +40,7 @@ final class FieldUsage {
         }
     }
 
-    private static Stream<FieldPath> paths(Filter filter) {
+    static Stream<FieldPath> paths(Filter filter) {
         return switch (filter) {
             case Filter.And and -> and.all().stream().flatMap(FieldUsage::paths);
             case Filter.Or or -> or.any().stream().flatMap(FieldUsage::paths);

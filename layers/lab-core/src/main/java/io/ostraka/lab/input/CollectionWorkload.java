@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
@@ -32,6 +33,7 @@ final class CollectionWorkload {
 
     private long multiUpdateBytesLeft;
     private final Reservoir<WeightedQuery> queries;
+    private final Timeline timeline = new Timeline();
     private long inserts;
     private boolean unknownBatchSizes;
     private long incomplete;
@@ -42,7 +44,20 @@ final class CollectionWorkload {
         multiUpdateBytesLeft = maxBytes / 4;
     }
 
-    void add(LogReader.Statement statement) {
+    /** Adds a statement, and returns the number of queries or inserted documents that it stands for. */
+    long add(LogReader.Statement statement) {
+        long before = total() + inserts;
+        count(statement);
+        long added = total() + inserts - before;
+        statement.millis().ifPresent(millis -> timeline.add(millis, added));
+        return added;
+    }
+
+    Optional<String> burstWarning() {
+        return timeline.burstWarning();
+    }
+
+    private void count(LogReader.Statement statement) {
         if (statement.isInsert() && isUncounted(statement)) {
             unknownBatchSizes |= statement.documents().isEmpty();
             inserts += Math.max(1, statement.documents().size());
@@ -144,6 +159,8 @@ final class CollectionWorkload {
                         millis -> diagnostics.note(
                                 "The queries come from a slow-query log or the profiler, and the fastest took " + millis
                                         + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias, except on a time series."));
+        reader.excludedRecords()
+                .ifPresent(count -> diagnostics.note("Entries left out by --exclude: " + Formats.count(count) + "."));
         if (reader.profiledWithoutSession()) {
             diagnostics.note(
                     "The profiler does not link updates and deletes to their transactions, so more transactions may span shards than reported. Pass a log with --queries to count them.");

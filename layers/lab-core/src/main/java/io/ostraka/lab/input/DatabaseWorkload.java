@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +29,7 @@ public final class DatabaseWorkload {
     private final LogReader reader = new LogReader(this::accept);
     private final TransactionCollector transactions = new TransactionCollector();
     private final Set<Join> sampledJoins = new HashSet<>();
+    private final Timeline timeline = new Timeline();
     private long ignored;
 
     public DatabaseWorkload(String database, List<CollectionInfo> collections) {
@@ -54,7 +56,8 @@ public final class DatabaseWorkload {
         }
         transactions.add(statement);
         if (!statement.repeated()) {
-            workload.add(statement);
+            long operations = workload.add(statement);
+            statement.millis().ifPresent(millis -> timeline.add(millis, operations));
             for (JoinParser.ForeignRead read : JoinParser.parse(statement, reader.views(), defaultCollations)) {
                 if (workloads.containsKey(read.collection())) {
                     workloads.get(read.collection()).add(read, statement.sampleWeight());
@@ -71,6 +74,13 @@ public final class DatabaseWorkload {
                     "Operations ignored because they use other databases, or collections or views that are not in the input: "
                             + Formats.count(ignored) + ".");
         }
+    }
+
+    /** Warns if the log has no operations of the database, or if one burst makes up most of them. */
+    public Optional<String> warning() {
+        return timeline.burstWarning()
+                .or(() -> reader.unusedWarning(
+                        workloads.keySet().stream().mapToLong(this::operations).sum(), database));
     }
 
     public Map<TransactionShape, Long> transactions() {
@@ -108,7 +118,9 @@ public final class DatabaseWorkload {
                 reader.indirectUses(collection.namespace(), workload),
                 Map.of(),
                 0,
-                List.of());
+                List.of(),
+                workload.burstWarning().filter(_ -> timeline.burstWarning().isEmpty()).stream()
+                        .toList());
     }
 
     private CollectionWorkload of(String collection) {

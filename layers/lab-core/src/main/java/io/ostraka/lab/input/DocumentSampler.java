@@ -127,7 +127,7 @@ public final class DocumentSampler {
     }
 
     public LabException tooFew(String source) {
-        return new LabException(source + " has " + (seen() == 0 ? "no readable documents" : "only one document")
+        return new LabException(source + " has " + (seen() == 0 ? "no documents" : "only one document")
                 + "; the lab needs at least two, and thousands for reliable advice");
     }
 

@@ -3,14 +3,18 @@ package io.ostraka.lab.input;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.lab.model.Dataset.IndirectUse;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.TimeSpan;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
@@ -28,6 +32,7 @@ public final class LogReader {
      * @param command the enclosing command, or the statement itself
      * @param entry the log or profiler entry's attributes, or the sampled query; empty for other sources
      * @param repeated whether an earlier entry reported the statement, without its command
+     * @param millis when it was logged, if known
      * @param weight the number of statements that this one stands for; above 1 if the server logged part of a batch
      */
     record Statement(
@@ -39,6 +44,7 @@ public final class LogReader {
             BsonDocument entry,
             boolean truncated,
             boolean repeated,
+            OptionalLong millis,
             int weight) {
         boolean isInsert() {
             return name.equals("insert");
@@ -69,7 +75,7 @@ public final class LogReader {
         }
 
         Statement repeatedIn(BsonDocument enclosing) {
-            return new Statement(name, database, collection, body, enclosing, entry, truncated, true, weight);
+            return new Statement(name, database, collection, body, enclosing, entry, truncated, true, millis, weight);
         }
 
         /** Returns the inserted documents, which logs often omit. */
@@ -120,6 +126,7 @@ public final class LogReader {
 
     private final PendingWrites pendingWrites = new PendingWrites();
     private final IndirectUses indirectUses = new IndirectUses();
+    private boolean hasRecords;
     private boolean sampled;
     private boolean sampledByMongoDb;
     private boolean profiledWithoutSession;
@@ -143,6 +150,9 @@ public final class LogReader {
     private int omittedLeft;
 
     private Views views = Views.NONE;
+    private List<TimeSpan> excluded = List.of();
+    private OptionalLong millis = OptionalLong.empty();
+    private long excludedRecords;
 
     LogReader(Consumer<Statement> sink) {
         this.sink = sink;
@@ -157,7 +167,37 @@ public final class LogReader {
         return views;
     }
 
+    /** Ignores the later log and profiler entries whose time is in one of these periods. */
+    public void exclude(List<TimeSpan> periods) {
+        excluded = periods;
+    }
+
+    /** Returns how many entries {@link #exclude} has left out, or nothing if it names no period. */
+    OptionalLong excludedRecords() {
+        return excluded.isEmpty() ? OptionalLong.empty() : OptionalLong.of(excludedRecords);
+    }
+
+    /** Explains why records were read but none gave an operation of the collection or database with this name. */
+    Optional<String> unusedWarning(long operations, String name) {
+        if (operations > 0 || !hasRecords) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                statements == 0
+                        ? "The log has no queries. Record them with db.setProfilingLevel(0, {slowms: 0}), or with configureQueryAnalyzer."
+                        : "None of the " + Formats.count(statements) + " logged operations is a complete query of "
+                                + Formats.excerpt(name) + ". Check the names of the database and the collections.");
+    }
+
     public void add(BsonDocument record) {
+        hasRecords = true;
+        millis = record.get(record.containsKey("msg") ? "t" : "ts") instanceof BsonDateTime time
+                ? OptionalLong.of(time.getValue())
+                : OptionalLong.empty();
+        if (millis.isPresent() && excluded.stream().anyMatch(period -> period.contains(millis.getAsLong()))) {
+            excludedRecords++;
+            return;
+        }
         attributes = record.containsKey("cmdName") ? record : new BsonDocument();
         repeated = false;
         shownLeft = 0;
@@ -286,7 +326,10 @@ public final class LogReader {
             return;
         }
         String database = loggedNamespace.isEmpty() ? text(command, "$db") : databaseOf(loggedNamespace);
-        String namespace = command.isString(name) ? database + "." + text(command, name) : loggedNamespace;
+        // redactClientLogData also replaces the collection's name in the command.
+        String namespace = command.isString(name) && !text(command, name).equals("###")
+                ? database + "." + text(command, name)
+                : loggedNamespace;
         indirectUses.add(database, command);
         indirectUses.addRouting(namespace, command);
         if (name.equals("bulkWrite")) {
@@ -335,6 +378,7 @@ public final class LogReader {
                 attributes,
                 truncated,
                 repeated,
+                millis,
                 1 + omitted);
         partialTransactions |= truncated && !repeated && !parsed.isInsert() && command.containsKey("autocommit");
         // A shard records only the statements that reached it.

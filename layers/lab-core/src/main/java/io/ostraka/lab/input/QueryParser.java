@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
+import io.ostraka.lab.model.Redaction;
 import io.ostraka.query.analysis.AssignedPaths;
 import io.ostraka.query.analysis.LeadingFilter;
 import io.ostraka.query.collation.Collation;
@@ -48,6 +49,14 @@ final class QueryParser {
 
     /** Returns the query, or nothing for an aggregation that reads no documents. */
     static Optional<Query> parse(String name, BsonDocument statement, BsonDocument command) {
+        return Redaction.hasPlaceholder(first(statement, "filter", "query", "q", "pipeline"))
+                        || Redaction.hasPlaceholder(first(statement, "sort"))
+                ? parseValid(name, Redaction.repair(statement), command)
+                        .map(query -> query.withFlag(Query.Flag.REDACTED))
+                : parseValid(name, statement, command);
+    }
+
+    private static Optional<Query> parseValid(String name, BsonDocument statement, BsonDocument command) {
         BsonDocument let = command.getDocument("let", new BsonDocument()).clone();
         // MongoDB's routers add system variables, such as NOW, which a client cannot define.
         let.keySet().removeIf(variable -> variable.matches("[A-Z_]+"));

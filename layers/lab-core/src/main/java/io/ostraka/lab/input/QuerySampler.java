@@ -93,6 +93,13 @@ public final class QuerySampler {
                 reader.indirectUses(collection.namespace(), workload),
                 own,
                 diagnostics.skipped(),
-                diagnostics.notes());
+                diagnostics.notes(),
+                workload
+                        .burstWarning()
+                        .or(() -> reader.unusedWarning(
+                                workload.total() + workload.inserts(),
+                                collection.namespace().toString()))
+                        .stream()
+                        .toList());
     }
 }

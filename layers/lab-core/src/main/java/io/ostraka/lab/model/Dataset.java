@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param transactions the logged transactions that use the collection, counted by shape
  * @param skippedRecords the number of unreadable lines or records
  * @param notes limits of the input that the report must state
+ * @param warnings signs that the input misrepresents the application
  */
 @NullMarked
 public record Dataset(
@@ -26,7 +27,8 @@ public record Dataset(
         Set<IndirectUse> indirectUses,
         Map<TransactionShape, Long> transactions,
         long skippedRecords,
-        List<String> notes) {
+        List<String> notes,
+        List<String> warnings) {
 
     /** A use of the collection that its queries do not show. */
     public enum IndirectUse {
@@ -82,7 +84,8 @@ public record Dataset(
                 indirectUses,
                 transactions,
                 skippedRecords,
-                notes);
+                notes,
+                warnings);
     }
 
     public Dataset withCollection(CollectionInfo replacement) {
@@ -96,6 +99,7 @@ public record Dataset(
                 indirectUses,
                 transactions,
                 skippedRecords,
-                notes);
+                notes,
+                warnings);
     }
 }

@@ -45,7 +45,9 @@ public record Query(
         /** A join in a pipeline that several shards ran and recorded. */
         SPLIT_JOIN,
         /** A read that a MongoDB shard sent to run a join. */
-        JOIN_REQUEST
+        JOIN_REQUEST,
+        /** A query whose filter has placeholders instead of values. */
+        REDACTED
     }
 
     /** Returns whether this is an upsert with {@code multi: true}, which needs the whole shard key. */

@@ -29,6 +29,7 @@ public record DatabasePlan(
         Locality locality,
         Optional<Zoning> zoning,
         boolean provisional,
+        List<String> inputWarnings,
         List<String> notes) {
 
     /** A collection to shard, and its share of the database's operations. */
@@ -37,10 +38,16 @@ public record DatabasePlan(
             KeyChoice choice,
             Optional<Namespace> colocateWith,
             boolean zoned,
-            double operationShare) {
+            double operationShare,
+            Before before) {
         public Namespace namespace() {
             return analysis.data().collection().namespace();
         }
+    }
+
+    /** A collection's {@link KeyChoice#load} and its share of data on the fullest shard, under its current key. */
+    public record Before(double load, double largestDataShare) {
+        static final Before UNSHARDED = new Before(1, 1);
     }
 
     /** How many logged operations span shards under the plan, and under the same keys without colocation. */

@@ -7,6 +7,7 @@ import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.input.DatabaseSample;
 import io.ostraka.lab.input.TransactionFields;
+import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
@@ -15,6 +16,7 @@ import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Scenario;
 import io.ostraka.lab.model.TransactionShape;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -41,6 +44,7 @@ public final class DatabasePlanner {
 
     private static final int MIN_DOCUMENTS = 1_000;
     private static final int MAX_ZONED_KEYS = 12;
+    private static final ShardKey GRID_FS_KEY = ShardKey.parse(BsonDocument.parse("{files_id: 1, n: 1}"));
 
     private final DatabaseSample input;
     private final Scenario scenario;
@@ -107,6 +111,11 @@ public final class DatabasePlanner {
         return (double) (data.totalQueries() + data.inserts()) / Math.max(1, total);
     }
 
+    private static boolean holdsGridFsChunks(Dataset data) {
+        return name(data).endsWith(".chunks")
+                && GRID_FS_KEY.fields().stream().allMatch(field -> has(data, FieldPath.of(field)));
+    }
+
     private boolean isZoned(String collection) {
         return zoning.filter(zones -> zones.appliesTo(collection)).isPresent();
     }
@@ -128,7 +137,7 @@ public final class DatabasePlanner {
             boolean light = dataShare(data) <= dataLeft && operationShare(data) <= operationsLeft;
             if (data.collection().currentKey().isPresent()
                     || isZoned(name(data))
-                    || (!light && data.sample().total() >= MIN_DOCUMENTS)) {
+                    || (!light && (data.sample().total() >= MIN_DOCUMENTS || holdsGridFsChunks(data)))) {
                 selected.add(data);
                 continue;
             }
@@ -138,8 +147,9 @@ public final class DatabasePlanner {
                             + Formats.percent(operationShare(data)) + " of the operations"
                             + (light
                                     ? ""
-                                    : ", but only " + data.sample().total()
-                                            + " documents; cache it, or plan again with more data"));
+                                    : ", but only " + data.sample().total() + " documents; "
+                                            + (operationShare(data) > operationsLeft ? "cache it, or " : "")
+                                            + "plan again with more data"));
             dataLeft -= dataShare(data);
             operationsLeft -= operationShare(data);
         }
@@ -160,7 +170,10 @@ public final class DatabasePlanner {
                 own,
                 new Analysis.Options(keys, generate, time.filter(field -> has(data, field)), Analysis.MAX_PARALLEL),
                 (_, done, total) -> progress.update("Simulating " + Formats.excerpt(name), done, total));
-        Analysis analysis = run.apply(sharedKeys(name), true);
+        // A few chunks say nothing about other keys, but each can stand for much data.
+        Analysis analysis = holdsGridFsChunks(data) && data.sample().total() < MIN_DOCUMENTS
+                ? run.apply(List.of(GRID_FS_KEY), false)
+                : run.apply(sharedKeys(name), true);
         List<KeyChoice> options = GlobalIndexPlanner.choices(analysis, true);
         if (isZoned(name)) {
             List<ShardKey> keys = options.stream()
@@ -258,7 +271,7 @@ public final class DatabasePlanner {
                     : Optional.ofNullable(leaders.putIfAbsent(
                             placement.group().get(), data.collection().namespace()));
             sharded.add(new DatabasePlan.ShardedCollection(
-                    analysis, placement.choice(), leader, isZoned(name(data)), operationShare(data)));
+                    analysis, placement.choice(), leader, isZoned(name(data)), operationShare(data), before(analysis)));
         }
         Set<String> unplanned = new TreeSet<>(unchanged.keySet());
         input.collections().stream()
@@ -274,7 +287,36 @@ public final class DatabasePlanner {
                 search.locality(),
                 zoning,
                 input.collections().stream().anyMatch(Dataset::needsConfirmation),
+                inputWarnings(),
                 notes());
+    }
+
+    private static DatabasePlan.Before before(Analysis analysis) {
+        CollectionInfo collection = analysis.data().collection();
+        return collection
+                .currentKey()
+                .flatMap(_ -> GlobalIndexPlanner.choices(analysis, false).stream()
+                        .filter(choice -> collection.isShardedBy(choice.key()))
+                        .findFirst())
+                .map(current -> new DatabasePlan.Before(
+                        current.load(),
+                        Collections.max(current.candidate().measures().growth().dataShares())))
+                .orElse(DatabasePlan.Before.UNSHARDED);
+    }
+
+    private List<String> inputWarnings() {
+        return Stream.concat(input.workload().warning().stream(), withCollections(Analysis::warnings))
+                .toList();
+    }
+
+    /** Returns each sentence once, after the names of the collections that it applies to. */
+    private Stream<String> withCollections(Function<Analysis, List<String>> sentences) {
+        Map<String, List<String>> names = new LinkedHashMap<>();
+        analyses.forEach((name, analysis) -> sentences
+                .apply(analysis)
+                .forEach(sentence ->
+                        names.computeIfAbsent(sentence, _ -> new ArrayList<>()).add(Formats.name(name))));
+        return names.entrySet().stream().map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey());
     }
 
     private List<String> notes() {
@@ -292,12 +334,7 @@ public final class DatabasePlanner {
             notes.add(keptGroups.keySet().stream().map(Formats::name).collect(Collectors.joining(", "))
                     + ": Colocated collections keep their keys and groups; --collection ranks other keys.");
         }
-        Map<String, List<String>> collectionsByDoubt = new LinkedHashMap<>();
-        analyses.forEach((name, analysis) -> analysis.doubts()
-                .forEach(doubt -> collectionsByDoubt
-                        .computeIfAbsent(doubt, _ -> new ArrayList<>())
-                        .add(Formats.name(name))));
-        collectionsByDoubt.forEach((doubt, names) -> notes.add(String.join(", ", names) + ": " + doubt));
+        withCollections(Analysis::doubts).forEach(notes::add);
         return notes;
     }
 }

@@ -34,6 +34,9 @@ final class Advice {
     private static final int MAX_COSTS = 4;
     private static final double MIN_LISTED_SHARE = 0.01;
 
+    static final String DECLARE_INDEXES =
+            "Declare new indexes in the application's schema, or a tool such as Mongoose's syncIndexes() will try to drop them.";
+
     private Advice() {}
 
     static String summary(Analysis analysis) {
@@ -92,8 +95,12 @@ final class Advice {
         sentences.addAll(uniqueChoices(analysis));
         if (!best.key().isOfId() && !analysis.data().collection().isTimeSeries()) {
             sentences.add(
-                    "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
+                    "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key"
+                            + (analysis.scenario().target() == Product.OSTRAKA ? " or be global." : "."));
         }
+        new ShellCommands(analysis, best)
+                .newIndex()
+                .ifPresent(index -> sentences.add("The key needs the new index " + index + ". " + DECLARE_INDEXES));
         alternatives(analysis).forEach(other -> sentences.add(comparison(best, other)));
         return sentences;
     }

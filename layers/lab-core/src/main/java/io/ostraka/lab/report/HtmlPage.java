@@ -3,6 +3,7 @@ package io.ostraka.lab.report;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.plan.DatabasePlan;
 import io.ostraka.lab.simulation.Growth;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Renders a report as one offline page, with the console's style sheet. All text passes through {@link #element}. */
+/** Renders a report as one offline page, with the console's style sheet. All text passes through {@link #html}. */
 @NullMarked
 public final class HtmlPage implements Page {
     private static final String STYLE_SHEET = "/io/ostraka/console/web/style.css";
@@ -74,6 +75,20 @@ public final class HtmlPage implements Page {
     @Override
     public void headline(String text) {
         element("code", " class=headline", text);
+    }
+
+    @Override
+    public void warnings(List<String> items) {
+        if (!items.isEmpty()) {
+            out.append("</section>\n<section class='card problem warning'>");
+            element("h2", "", "Check the input");
+            items.forEach(this::paragraph);
+        }
+    }
+
+    @Override
+    public void picture(DatabasePlan plan) {
+        out.append("</section>\n<section class=stack>").append(PlanPicture.draw(plan));
     }
 
     @Override
@@ -192,9 +207,13 @@ public final class HtmlPage implements Page {
         out.append("</table></div>");
     }
 
-    /** Appends an element with escaped text. The attributes must not come from the input. */
     private void element(String tag, String attributes, String text) {
-        out.append("<" + tag + attributes + ">"
-                + text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;") + "</" + tag + ">");
+        out.append(html(tag, attributes, text));
+    }
+
+    /** Returns an element with escaped text. The attributes must not come from the input. */
+    static String html(String tag, String attributes, String text) {
+        return "<" + tag + attributes + ">"
+                + text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;") + "</" + tag + ">";
     }
 }

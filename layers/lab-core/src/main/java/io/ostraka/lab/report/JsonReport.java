@@ -38,6 +38,7 @@ public final class JsonReport {
                                                 .append("reason", entry.getValue()))
                                         .toList())
                         .append("recommendation", Advice.explanation(analysis))
+                        .append("inputWarnings", analysis.warnings())
                         .append("doubts", analysis.doubts())
                         .append(
                                 "queryChanges",

@@ -27,18 +27,24 @@ public final class KeyReport extends Report {
     @Override
     public List<String> script() {
         return Advice.recommended(analysis)
-                .map(best -> new ShellCommands(analysis, best).adopt())
+                .map(best -> new ShellCommands(analysis, best).script())
                 .orElse(List.of("// No key is possible."));
+    }
+
+    @Override
+    public List<String> inputWarnings() {
+        return analysis.warnings();
     }
 
     @Override
     void writeTo(Page page) {
         Optional<Candidate> best = Advice.recommended(analysis);
         page.title("Shard key report", Advice.summary(analysis));
+        page.warnings(inputWarnings());
         page.section("Recommendation");
         best.ifPresent(candidate -> page.headline(candidate.name()));
         Advice.explanation(analysis).forEach(page::paragraph);
-        best.ifPresent(_ -> page.commands(script()));
+        best.ifPresent(candidate -> page.commands(new ShellCommands(analysis, candidate).adopt()));
         page.list("What could change it", analysis.doubts());
         best.ifPresent(
                 candidate -> page.charts("What decided the ranking", analysis, Table.contrasting(analysis, candidate)));
@@ -48,7 +54,7 @@ public final class KeyReport extends Report {
                     "Targeted: queries that reach one shard. Hot shard: inserts on the busiest shard, on average and in the worst and the latest period. Jumbo: data in chunks that cannot be split.");
         }
         best.ifPresent(candidate -> {
-            page.list("Queries to change", Advice.queryChanges(Broadcast.of(analysis, candidate)));
+            page.list("Broadcast queries", Advice.queryChanges(Broadcast.of(analysis, candidate)));
             page.table(Table.measures(analysis, candidate));
             page.table(Table.shapes(candidate));
         });

@@ -2,6 +2,7 @@ package io.ostraka.lab.report;
 
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.plan.DatabasePlan;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,6 +15,12 @@ interface Page {
 
     /** Shows the main result prominently. The following paragraphs repeat it. */
     void headline(String text);
+
+    /** Shows warnings that the reader must see before the result. */
+    void warnings(List<String> items);
+
+    /** Draws a plan, if the format has pictures. */
+    void picture(DatabasePlan plan);
 
     void paragraph(String text);
 

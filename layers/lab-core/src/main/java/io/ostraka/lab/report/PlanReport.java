@@ -4,6 +4,7 @@ import static io.ostraka.lab.model.Formats.percent;
 
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Scenario;
@@ -38,6 +39,11 @@ public final class PlanReport extends Report {
     }
 
     @Override
+    public List<String> inputWarnings() {
+        return plan.inputWarnings();
+    }
+
+    @Override
     void writeTo(Page page) {
         Scenario scenario = plan.scenario();
         page.title(
@@ -46,7 +52,9 @@ public final class PlanReport extends Report {
                         + (plan.sharded().size() + plan.unchanged().size()) + " collections, projected to "
                         + Formats.bytes((double) scenario.bytes()) + " on " + scenario.shards()
                         + (scenario.target() == Product.OSTRAKA ? " Ostraka" : " MongoDB") + " shards");
+        page.warnings(inputWarnings());
         if (!plan.sharded().isEmpty()) {
+            page.picture(plan);
             page.table(keys());
             page.paragraph("Load: requests on the busiest shard per operation on the collection; "
                     + percent(1.0 / scenario.shards()) + " is the least possible.");
@@ -63,9 +71,14 @@ public final class PlanReport extends Report {
                         : each(this::warnings));
         page.list("Joins and transactions", locality());
         page.list("Global indexes", each(this::globalIndexes));
+        List<String> newIndexes = each(PlanReport::newIndexes);
+        page.list("Indexes to add to your schema", newIndexes);
+        if (!newIndexes.isEmpty()) {
+            page.paragraph(Advice.DECLARE_INDEXES);
+        }
         page.list("Zones", plan.zoning().map(this::zones).stream().toList());
         page.list(
-                "Queries to change",
+                "Broadcast queries",
                 each(collection -> Advice.queryChanges(collection.choice().broadcasts())));
         page.section("Script for mongosh");
         page.commands(script());
@@ -181,6 +194,20 @@ public final class PlanReport extends Report {
         return sentences;
     }
 
+    private static List<String> newIndexes(ShardedCollection collection) {
+        CollectionInfo info = collection.analysis().data().collection();
+        return Stream.concat(
+                        new ShellCommands(
+                                        collection.analysis(),
+                                        collection.choice().candidate())
+                                .newIndex().map(index -> index + ", for the shard key.").stream(),
+                        collection.choice().lookupIndexes().stream()
+                                .filter(index -> !index.field().equals("_id")
+                                        && info.indexOn(index.field()).isEmpty())
+                                .map(index -> Formats.shell(index.key()) + ", which the script makes global."))
+                .toList();
+    }
+
     private String zones(Zoning zoning) {
         List<String> divided = new ArrayList<>();
         List<String> exceptions = new ArrayList<>();
@@ -233,6 +260,7 @@ public final class PlanReport extends Report {
                         .append("transactions", toJson(plan.locality().transactions()))
                         .append("zoneAdvice", plan.zoning().map(this::zones).orElse(null))
                         .append("script", script())
+                        .append("inputWarnings", inputWarnings())
                         .append("notes", plan.notes())
                         .toJson(JsonWriterSettings.builder().indent(true).build())
                 + "\n";
@@ -251,7 +279,7 @@ public final class PlanReport extends Report {
                 .append("key", choice.key().pattern());
         collection.colocateWith().ifPresent(leader -> json.append("colocateWith", leader.toString()));
 
-        if (!choice.globalUnique().isEmpty()) {
+        if (PlanScript.makesUniqueIndexesGlobal(plan, collection)) {
             json.append("globalUniqueIndexes", true);
         }
         if (!choice.lookupIndexes().isEmpty()) {
@@ -289,6 +317,7 @@ public final class PlanReport extends Report {
                 .append("operationShare", JsonReport.round(collection.operationShare()))
                 .append("busiestShardLoad", JsonReport.round(choice.load()))
                 .append("warnings", warnings(collection))
+                .append("newIndexes", newIndexes(collection))
                 .append("queryChanges", Advice.queryChanges(choice.broadcasts()));
     }
 

@@ -31,9 +31,20 @@ final class PlanScript {
                         "const copyExistingData = true;",
                         "const hasShardKey = (_id, key) => db.getSiblingDB(\"config\").collections.findOne({_id, key, unsplittable: {$ne: true}});"));
         if (plan.sharded().stream()
+                .anyMatch(
+                        each -> each.analysis().data().collection().currentKey().isPresent())) {
+            lines.add("const isSharded = _id => hasShardKey(_id, {$exists: true});");
+        }
+        if (plan.sharded().stream()
                 .anyMatch(each -> each.choice().candidate().key().isHashed(0))) {
             lines.add("// Keep the balancer on: copying divides hash values equally, which leaves skewed data uneven.");
         }
+        if (plan.sharded().stream().anyMatch(PlanScript::isTimeSeries)) {
+            lines.add(
+                    "// mongorestore rejects a time series that exists. Before a restore, set this to true; afterwards, run the script with false.");
+            lines.add("const skipTimeSeries = false;");
+        }
+        lines.addAll(CollectionDefinition.FUNCTION);
         if (plan.provisional()) {
             lines.add("// This plan rests on the log or profile of a shard. Set this to true to apply it.");
             lines.add("const keysConfirmed = false;");
@@ -44,7 +55,12 @@ final class PlanScript {
         }
         plan.sharded().forEach(collection -> {
             lines.add("");
-            List<String> steps = steps(plan, collection);
+            List<String> steps = isTimeSeries(collection)
+                    ? guarded(
+                            "!skipTimeSeries",
+                            steps(plan, collection),
+                            "Skipped the time series " + collection.namespace() + ".")
+                    : steps(plan, collection);
             lines.addAll(doubt(plan, collection)
                     .map(reason -> ifConfirmed(steps, "Skipped " + collection.namespace() + ". " + reason))
                     .orElse(steps));
@@ -61,8 +77,16 @@ final class PlanScript {
                 .or(() -> Optional.of(PROVISIONAL_WARNING));
     }
 
+    private static boolean isTimeSeries(DatabasePlan.ShardedCollection collection) {
+        return collection.analysis().data().collection().isTimeSeries();
+    }
+
     private static List<String> ifConfirmed(List<String> steps, String otherwise) {
-        List<String> lines = new ArrayList<>(List.of("if (keysConfirmed) {"));
+        return guarded("keysConfirmed", steps, otherwise);
+    }
+
+    private static List<String> guarded(String condition, List<String> steps, String otherwise) {
+        List<String> lines = new ArrayList<>(List.of("if (" + condition + ") {"));
         steps.forEach(line -> lines.add("  " + line));
         lines.addAll(List.of("} else {", "  print(" + Formats.quote(otherwise) + ");", "}"));
         return lines;
@@ -83,15 +107,18 @@ final class PlanScript {
                 "}");
     }
 
-    /** Returns the steps that a second run must skip, because they would fail or copy the data again. */
-    private static List<String> changeKey(
+    /**
+     * Returns whether the collection gets {@code globalUniqueIndexes}. It does even without such an index, so that one
+     * that the application adds later is enforced. Entries would leave a zone, and a time series has no unique index.
+     */
+    static boolean makesUniqueIndexesGlobal(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
+        return plan.scenario().target() == Product.OSTRAKA && !collection.zoned() && !isTimeSeries(collection);
+    }
+
+    /** Returns the steps for a collection that is not sharded, which a second run must skip. */
+    private static List<String> shard(
             DatabasePlan plan, DatabasePlan.ShardedCollection collection, ShellCommands commands) {
-        CollectionInfo info = collection.analysis().data().collection();
-        List<String> lines = new ArrayList<>();
-        if (plan.scenario().target() == Product.OSTRAKA && !info.isTimeSeries()) {
-            info.currentKey().map(commands::leaveGroup).ifPresent(lines::add);
-        }
-        lines.addAll(commands.setKey());
+        List<String> lines = new ArrayList<>(commands.shard(makesUniqueIndexesGlobal(plan, collection)));
         if (collection.colocateWith().isEmpty() && !collection.zoned()) {
             commands.redistribute()
                     .ifPresent(command -> lines.addAll(List.of(
@@ -110,18 +137,25 @@ final class PlanScript {
         CollectionInfo info = collection.analysis().data().collection();
         List<String> lines = new ArrayList<>(
                 List.of("// " + Formats.name(collection.namespace().collection())));
-        if (info.isShardedBy(key)) {
-            lines.addAll(commands.setKey());
-            if (collection.zoned()
-                    && plan.scenario().target() == Product.OSTRAKA
-                    && !info.colocated().isEmpty()) {
+        lines.addAll(commands.definition());
+        String lacksKey = "if (!hasShardKey(" + commands.storedNamespace() + ", " + commands.storedKey() + ")) {";
+        // A collection that is sharded in the source is not on an empty cluster or after a restore.
+        lines.add(info.currentKey().isEmpty() ? lacksKey : "if (!isSharded(" + commands.storedNamespace() + ")) {");
+        shard(plan, collection, commands).forEach(line -> lines.add("  " + line));
+        if (info.currentKey().isPresent() && !info.isShardedBy(key)) {
+            lines.add("} else " + lacksKey);
+            if (plan.scenario().target() == Product.OSTRAKA && !info.isTimeSeries()) {
+                lines.add("  " + commands.leaveGroup(info.currentKey().get()));
+            }
+            commands.setKey().forEach(line -> lines.add("  " + line));
+        }
+        lines.add("}");
+        if (plan.scenario().target() == Product.OSTRAKA) {
+            lines.addAll(commands.existingGlobalIndexes());
+            if (info.isShardedBy(key) && collection.zoned() && !info.colocated().isEmpty()) {
                 // Only the leader of a group can have zone ranges.
                 lines.add(commands.leaveGroup(key));
             }
-        } else {
-            lines.add("if (!hasShardKey(" + commands.storedNamespace() + ", " + commands.storedKey() + ")) {");
-            changeKey(plan, collection, commands).forEach(line -> lines.add("  " + line));
-            lines.add("}");
         }
         if (collection.colocateWith().isPresent()) {
             lines.add(commands.colocateWith(collection.colocateWith().get()));

@@ -12,5 +12,8 @@ public abstract sealed class Report permits KeyReport, PlanReport {
     /** Returns the lines of a mongosh script that applies the recommendation. */
     public abstract List<String> script();
 
+    /** Returns the signs that the input misrepresents the application. */
+    public abstract List<String> inputWarnings();
+
     abstract void writeTo(Page page);
 }

@@ -6,17 +6,19 @@ import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Product;
-import io.ostraka.lab.model.Query;
 import io.ostraka.lab.simulation.PinnedRange;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -37,6 +39,8 @@ final class ShellCommands {
     private final CollectionInfo collection;
     private final Candidate candidate;
     private final List<BsonDocument> conflicts;
+    private final Optional<BsonDocument> keyIndex;
+    private final boolean ostraka;
     private final String namespace;
     private final String collation;
     private final String arguments;
@@ -54,6 +58,8 @@ final class ShellCommands {
         usesBuckets = collection.isTimeSeries() && analysis.scenario().target() == Product.MONGODB;
         conflicts = KeyRules.conflictingIndexes(
                 candidate.key(), collection, analysis.scenario().target());
+        keyIndex = findKeyIndex(candidate.key(), analysis.data());
+        ostraka = analysis.scenario().target() == Product.OSTRAKA;
         namespace = Formats.quote(collection.namespace().toString());
         collation = collection.collation().isPresent() ? ", collation: {locale: \"simple\"}" : "";
         arguments =
@@ -97,6 +103,7 @@ final class ShellCommands {
         String guard =
                 zones.isEmpty() ? "" : "if (!db.getSiblingDB(\"config\").tags.findOne({ns: " + namespace + "})) ";
         redistribute()
+                .filter(_ -> collection.currentKey().isEmpty())
                 .ifPresent(command -> lines.addAll(List.of(
                         "// Optional, for existing data: copy it into one range per shard"
                                 + (candidate.key().isHashed(0)
@@ -107,34 +114,72 @@ final class ShellCommands {
         return lines;
     }
 
+    /** Returns {@link #adopt} as a script that also works if the collection does not exist yet. */
+    List<String> script() {
+        List<String> steps = adopt();
+        return collection.currentKey().isPresent() || steps.stream().allMatch(line -> line.startsWith("//"))
+                ? steps
+                : Stream.of(CollectionDefinition.FUNCTION, definition(), steps)
+                        .flatMap(List::stream)
+                        .toList();
+    }
+
+    List<String> definition() {
+        return CollectionDefinition.of(collection, keyIndex);
+    }
+
     List<String> setKey() {
         if (collection.isShardedBy(candidate.key())) {
             return List.of("// The collection already has this shard key.");
         }
+        if (collection.currentKey().isEmpty()) {
+            return shard(!conflicts.isEmpty());
+        }
+        List<String> lines = prepareIndexes();
+        conflicts.forEach(index -> lines.add(makeGlobal(index)));
+        lines.add(
+                collection.isRefinedBy(candidate.key())
+                        ? "db.adminCommand({refineCollectionShardKey: " + namespace + ", key: " + storedKey() + "});"
+                        : reshard(""));
+        return lines;
+    }
+
+    /** Returns the steps that shard the collection, if it is not sharded yet. */
+    List<String> shard(boolean globalUniqueIndexes) {
+        // The unique indexes that are global in the source keep their zone.
+        Optional<BsonValue> existing = collection.globalIndexes().stream()
+                .filter(index -> ostraka && CollectionInfo.isSet(index, "unique"))
+                .map(index -> index.get("global"))
+                .findFirst();
+        List<String> lines = prepareIndexes();
+        lines.add("db.adminCommand({shardCollection: " + arguments + collation
+                + (globalUniqueIndexes || existing.isPresent()
+                        ? ", globalUniqueIndexes: " + literal(existing.orElse(BsonBoolean.TRUE))
+                        : "")
+                + "});");
+        return lines;
+    }
+
+    private List<String> prepareIndexes() {
         List<String> lines = new ArrayList<>();
-        prepareIndex().ifPresent(lines::add);
+        keyIndex.ifPresentOrElse(
+                index -> unhide(index).ifPresent(lines::add),
+                () -> lines.add(handle() + ".createIndex("
+                        + Formats.shellArgument(candidate.key().pattern()) + newIndexOptions() + ");"));
         // A global index cannot be hidden.
         conflicts.forEach(index -> unhide(index).ifPresent(lines::add));
         conflicts.forEach(index -> lines.addAll(finishUnique(index)));
-        if (collection.currentKey().isEmpty()) {
-            lines.add("db.adminCommand({shardCollection: " + arguments + collation
-                    + (conflicts.isEmpty() ? "" : ", globalUniqueIndexes: true") + "});");
-        } else {
-            conflicts.forEach(index -> lines.add(makeGlobal(index)));
-            lines.add(
-                    collection.isRefinedBy(candidate.key())
-                            ? "db.adminCommand({refineCollectionShardKey: " + namespace + ", key: " + storedKey()
-                                    + "});"
-                            : reshard(""));
-        }
         return lines;
+    }
+
+    /** Restates the source's global indexes, which are ordinary or missing on a new cluster. */
+    List<String> existingGlobalIndexes() {
+        return collection.globalIndexes().stream().map(this::makeGlobal).toList();
     }
 
     /** Returns the command that spreads a newly sharded collection at once. */
     Optional<String> redistribute() {
-        return collection.currentKey().isPresent() || collection.isTimeSeries()
-                ? Optional.empty()
-                : Optional.of(reshard(", forceRedistribution: true"));
+        return collection.isTimeSeries() ? Optional.empty() : Optional.of(reshard(", forceRedistribution: true"));
     }
 
     private String reshard(String options) {
@@ -158,21 +203,17 @@ final class ShellCommands {
     }
 
     private String makeGlobal(BsonDocument index) {
-        BsonDocument options = index.clone().append("storageEngine", BsonDocument.parse("{ostraka: {global: true}}"));
-        options.keySet().removeAll(Set.of("v", "key", "ns", "background", "hidden", "prepareUnique"));
+        BsonDocument options = CollectionDefinition.indexOptions(collection, index)
+                .append(
+                        "storageEngine",
+                        new BsonDocument("ostraka", new BsonDocument("global", index.get("global", BsonBoolean.TRUE))));
+        options.keySet().removeAll(Set.of("global", "hidden", "prepareUnique"));
         if (index.containsKey("clustered")) {
             options.keySet().retainAll(Set.of("name", "collation", "storageEngine"));
         }
         if (isPreparedUnique(index)) {
             options.put("unique", BsonBoolean.TRUE);
         }
-        if (collection.collation().isPresent() && index.containsKey("name")) {
-            // listIndexes omits the simple collation, but createIndex would inherit the collection's.
-            options.putIfAbsent("collation", new BsonDocument("locale", new BsonString("simple")));
-        }
-        options.computeIfPresent(
-                "collation",
-                (_, rules) -> Query.portableCollation(rules.asDocument()).toBson());
         return handle() + ".createIndex(" + Formats.shellArgument(index.getDocument("key")) + ", " + literal(options)
                 + ");";
     }
@@ -255,12 +296,14 @@ final class ShellCommands {
     }
 
     /** Returns a JavaScript expression that keeps a value's type and precision. */
-    private static String literal(BsonValue value) {
+    static String literal(BsonValue value) {
         return switch (value) {
             case BsonDocument document ->
                 document.entrySet().stream()
                         .map(field -> Formats.name(field.getKey()) + ": " + literal(field.getValue()))
                         .collect(Collectors.joining(", ", "{", "}"));
+            case BsonArray array ->
+                array.stream().map(ShellCommands::literal).collect(Collectors.joining(", ", "[", "]"));
             case BsonString text -> Formats.quote(text.getValue());
             case BsonInt32 number -> String.valueOf(number.getValue());
             case BsonBoolean flag -> String.valueOf(flag.getValue());
@@ -316,23 +359,38 @@ final class ShellCommands {
         return name;
     }
 
-    private Optional<String> prepareIndex() {
-        // The listing does not show whether a longer index is multikey, so only an exact match counts.
-        List<BsonDocument> samePattern = collection.indexes().stream()
-                .filter(index ->
-                        index.getDocument("key").size() == candidate.key().size()
-                                && candidate.key().isSupportedBy(index.getDocument("key")))
-                .toList();
-        Optional<BsonDocument> usable = samePattern.stream()
-                .filter(index -> !CollectionInfo.isSet(index, "sparse")
+    /** Returns the key and options of the index that the shard key needs, unless the collection has one. */
+    Optional<String> newIndex() {
+        boolean builtIn = candidate.key().fields().equals(List.of("_id"))
+                && !candidate.key().hasHashed();
+        return keyIndex.isPresent() || builtIn || collection.isShardedBy(candidate.key())
+                ? Optional.empty()
+                : Optional.of(Formats.shell(candidate.key().pattern())
+                        + newIndexOptions().replaceFirst("^,", " with"));
+    }
+
+    private String newIndexOptions() {
+        boolean nameTaken = collection.indexes().stream()
+                .map(index -> index.getDocument("key"))
+                .anyMatch(key ->
+                        key.size() == candidate.key().size() && candidate.key().isSupportedBy(key));
+        String options = (nameTaken ? ", name: " + Formats.quote(freeIndexName()) : "") + collation;
+        return options.isEmpty() ? "" : ", {" + options.substring(2) + "}";
+    }
+
+    /** Finds the shortest index that can serve a key. A longer one must be visible, and must not be multikey. */
+    private static Optional<BsonDocument> findKeyIndex(ShardKey key, Dataset data) {
+        return data.collection().indexes().stream()
+                .filter(index -> key.isSupportedBy(index.getDocument("key"))
+                        && !CollectionInfo.isSet(index, "sparse")
                         && Collections.disjoint(index.keySet(), Set.of("partialFilterExpression", "collation")))
-                .findFirst();
-        if (usable.isPresent()) {
-            return usable.flatMap(this::unhide);
-        }
-        String options = (samePattern.isEmpty() ? "" : ", name: " + Formats.quote(freeIndexName())) + collation;
-        return Optional.of(handle() + ".createIndex("
-                + Formats.shellArgument(candidate.key().pattern())
-                + (options.isEmpty() ? "" : ", {" + options.substring(2) + "}") + ");");
+                .filter(index -> index.getDocument("key").entrySet().stream()
+                        .skip(key.size())
+                        .allMatch(field -> field.getValue().isNumber()
+                                && !CollectionInfo.isSet(index, "hidden")
+                                && !field.getKey().contains("$")
+                                && KeyRules.unusableValue(field.getKey(), data.sample())
+                                        .isEmpty()))
+                .min(Comparator.comparingInt(index -> index.getDocument("key").size()));
     }
 }

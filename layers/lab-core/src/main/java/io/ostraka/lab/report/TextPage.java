@@ -2,6 +2,7 @@ package io.ostraka.lab.report;
 
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.plan.DatabasePlan;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +30,14 @@ public final class TextPage implements Page {
 
     @Override
     public void headline(String text) {}
+
+    @Override
+    public void warnings(List<String> items) {
+        list("Check the input", items);
+    }
+
+    @Override
+    public void picture(DatabasePlan plan) {}
 
     @Override
     public void charts(String heading, Analysis analysis, List<Candidate> candidates) {}

@@ -101,6 +101,49 @@ class DatabasePlanTest {
         }
     }
 
+    @Test
+    void theScriptGivesAnEmptyClusterTheSameLayout() throws IOException {
+        Clients.assumePresent();
+        try (ConsoleCluster console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(2))) {
+            Path log = Files.writeString(directory.resolve("shop.log"), mongosh(console, """
+                    const shop = db.getSiblingDB("shop");
+                    const many = (count, each) => Array.from({length: count}, (_, i) => each(i));
+                    shop.createCollection("users", {validator: {email: {$in: [/@/]}}});
+                    shop.users.createIndex({email: 1}, {unique: true, collation: {locale: "en", strength: 2}});
+                    shop.users.insertMany(many(1500, i => ({_id: i, email: i + "@example.com"})));
+                    shop.createCollection("projects", {collation: {locale: "fr"}});
+                    shop.projects.createIndex({tenant: 1, slug: 1}, {unique: true, collation: {locale: "simple"}});
+                    shop.projects.insertMany(many(1500, i => ({tenant: i % 499, slug: i})));
+                    shop.createCollection("metrics", {timeseries: {timeField: "t", metaField: "host"}});
+                    shop.metrics.insertMany(many(1500, i => ({t: new Date(i * 1000), host: i % 199})));
+                    print(many(199, i => `{find: "users", filter: {_id: ${7 * i}}}
+                      {find: "projects", filter: {tenant: ${2 * i}}} {find: "metrics", filter: {host: ${i}}}`).join("\\n"));
+                    """));
+            String describe = """
+                    for (const name of ["users", "projects", "metrics"]) print(EJSON.stringify([
+                      db.getSiblingDB("shop").getCollectionInfos({name})[0].options,
+                      db.getSiblingDB("shop")[name].getIndexes().sort((a, b) => a.name.localeCompare(b.name)),
+                      db.getSiblingDB("config").collections.findOne({_id: "shop." + name}).key]));
+                    """;
+            String fromUnsharded = script(plan(console, log, "--target=ostraka"));
+            String layout = mongosh(console, fromUnsharded + "\n" + describe);
+            assertThat(layout).contains("\"global\":true", "timeseries", "validator");
+            String fromSharded = script(plan(console, log, "--target=ostraka"));
+
+            for (String script : List.of(fromUnsharded, fromSharded)) {
+                console.client.getDatabase("shop").drop();
+                mongosh(console, script);
+                assertThat(mongosh(console, script + "\n" + describe)).isEqualTo(layout);
+            }
+
+            console.client.getDatabase("shop").drop();
+            console.client.getDatabase("shop").createCollection("metrics");
+            assertThat(Clients.mongoshFile(console.cluster.connectionString(), fromUnsharded)
+                            .output())
+                    .contains("shop.metrics exists with another type");
+        }
+    }
+
     private static Document plan(ConsoleCluster console, Path log, String option) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

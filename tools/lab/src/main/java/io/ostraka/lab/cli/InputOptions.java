@@ -21,6 +21,7 @@ import io.ostraka.lab.model.Dataset;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.TimeSpan;
 import io.ostraka.lab.recipe.Recipe;
 import io.ostraka.wire.tls.ClientUri;
 import java.io.IOException;
@@ -73,6 +74,12 @@ final class InputOptions {
             arity = "1..*",
             description = "JSON logs, profiler entries, sampled queries or command documents.")
     private List<Path> queryFiles = new ArrayList<>();
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "FROM/TO",
+            description = "Ignore the log or profiler entries between two ISO times, such as an import. Repeatable.")
+    private List<TimeSpan> excluded = new ArrayList<>();
 
     @Option(names = "--recipe", paramLabel = "NAME", description = "Use generated data: ${COMPLETION-CANDIDATES}.")
     private @Nullable Recipe recipe;
@@ -151,7 +158,7 @@ final class InputOptions {
         if (database != null && !database.matches("[^\\s/\\\\.\"$]{1,63}")) {
             return Optional.of("--database is not a valid database name");
         }
-        if (recipe != null && (collection != null || !queryFiles.isEmpty())) {
+        if (recipe != null && (collection != null || !queryFiles.isEmpty() || !excluded.isEmpty())) {
             return Optional.of("--recipe has its own collection and queries");
         }
         if (checkAll && documents == null) {
@@ -195,6 +202,7 @@ final class InputOptions {
                 collection == null ? FileSource.guessNamespace(file) : collection, collection != null);
         QuerySampler queries = new QuerySampler(selector, diagnostics);
         queries.reader().useViews(DumpDirectory.viewsBeside(file, source));
+        queries.reader().exclude(excluded);
         queryFiles.forEach(log -> source.queries(log, queries.reader()));
         DocumentSampler sampler = new DocumentSampler(sampleSize());
         return diagnostics.dataset(
@@ -220,7 +228,8 @@ final class InputOptions {
         String name = Objects.requireNonNull(database);
         Diagnostics diagnostics = new Diagnostics(progress::println);
         if (documents != null) {
-            return DumpDirectory.read(documents, name, queryFiles, sampleSize(), checkAll, diagnostics, progress);
+            return DumpDirectory.read(
+                    documents, name, queryFiles, excluded, sampleSize(), checkAll, diagnostics, progress);
         }
         return connected(name, diagnostics, source -> {
             List<CollectionInfo> collections = source.collections();
@@ -237,6 +246,7 @@ final class InputOptions {
 
     private void readQueries(LiveSource source, List<CollectionInfo> collections, LogReader reader, FileSource files) {
         reader.useViews(source.views());
+        reader.exclude(excluded);
         queryFiles.forEach(log -> files.queries(log, reader));
         if (queryFiles.isEmpty()) {
             source.queries(collections, reader);

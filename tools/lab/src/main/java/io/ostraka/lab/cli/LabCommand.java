@@ -13,6 +13,7 @@ import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Scenario;
+import io.ostraka.lab.model.TimeSpan;
 import io.ostraka.lab.plan.DatabasePlanner;
 import io.ostraka.lab.recipe.Recipe;
 import io.ostraka.lab.report.HtmlPage;
@@ -168,6 +169,7 @@ public final class LabCommand {
                 .registerConverter(BsonDocument.class, converter(ShellJson::parse))
                 .registerConverter(Namespace.class, converter(Namespace::parse))
                 .registerConverter(FieldPath.class, converter(FieldPath::of))
+                .registerConverter(TimeSpan.class, converter(TimeSpan::parse))
                 .registerConverter(Long.class, converter(Formats::parseBytes));
         try {
             parser.parseArgs(arguments.toArray(String[]::new));
@@ -254,6 +256,9 @@ public final class LabCommand {
     private void execute(PrintWriter out, ProgressBar progress) {
         Report report = input.isDatabase() ? planDatabase(progress) : rankKeys(progress);
         progress.clear();
+        if (json) {
+            report.inputWarnings().forEach(warning -> progress.println("Warning: " + warning));
+        }
         out.print(json ? report.json() : TextPage.render(report));
         out.flush();
         if (html != null) {

@@ -113,8 +113,9 @@ final class CsvRecords {
         if (Set.copyOf(names).size() < names.size()
                 || (names.size() == 1 && (cells.size() > 1 || names.getFirst().contains(" ")))
                 || names.stream().anyMatch(name -> !value(name).isString())) {
-            throw new LabException(location
-                    + ": the first line of a CSV file must name each field once; export without --noHeaderLine");
+            throw new LabException(
+                    location
+                            + ": the first line of a CSV file must name each field once; remove any title above the header, or export without --noHeaderLine");
         }
         return cells;
     }

@@ -7,6 +7,7 @@ import io.ostraka.lab.input.Views;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;
+import io.ostraka.lab.model.TimeSpan;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ public final class DumpDirectory {
             Path root,
             String database,
             List<Path> logs,
+            List<TimeSpan> excludedPeriods,
             int sampleSize,
             boolean checkAll,
             Diagnostics diagnostics,
@@ -71,6 +73,7 @@ public final class DumpDirectory {
                 excluded,
                 reader -> {
                     reader.useViews(views(files(root, database), source));
+                    reader.exclude(excludedPeriods);
                     logs.forEach(log -> source.queries(log, reader));
                 },
                 (collection, sampler) -> source.documents(

@@ -65,6 +65,7 @@ public final class FileSource {
     public Optional<Sample> documents(Path file, DocumentSampler sampler, boolean checkAll) {
         bytesRead = 0;
         unparsed = 0;
+        long skippedBefore = diagnostics.skipped();
         new RecordFile(file, diagnostics, progress).readDocuments((length, parser) -> {
             bytesRead += length;
             if (!checkAll && bytesRead > FULLY_PARSED_BYTES && sampler.trySkip()) {
@@ -73,6 +74,9 @@ public final class FileSource {
                 sampler.add(parser.get());
             }
         });
+        if (sampler.seen() == 0 && diagnostics.skipped() > skippedBefore) {
+            throw new LabException(file + " has no readable documents (" + diagnostics.lastSkipped() + ")");
+        }
         if (unparsed > 0) {
             diagnostics.note(
                     Formats.count(unparsed)

@@ -51,7 +51,7 @@ final class UnwrappedLines extends Reader {
             }
             piece = atLineStart ? unwrap(next) : next;
             passed = 0;
-            atLineStart = next.endsWith("\n");
+            atLineStart = endsLine(next);
         }
         int count = Math.min(length, piece.length() - passed);
         piece.getChars(passed, passed + count, into, offset);
@@ -68,9 +68,9 @@ final class UnwrappedLines extends Reader {
             String text = line.substring(part.end());
             if (part.group(1).equals("P")) {
                 joinedLines++;
-                return text.replaceFirst("\r?\n$", "");
+                return text.replaceFirst("\\R\\z", "");
             }
-            String omittedBreaks = "\n".repeat(text.endsWith("\n") ? joinedLines : 0);
+            String omittedBreaks = "\n".repeat(endsLine(text) ? joinedLines : 0);
             joinedLines = 0;
             return text + omittedBreaks;
         }
@@ -83,25 +83,34 @@ final class UnwrappedLines extends Reader {
         return prefix.lookingAt() && line.charAt(prefix.end() - 1) != '\'' ? line.substring(prefix.end()) : line;
     }
 
-    /** Returns the text up to and including the next line feed, or an empty string at the end. */
+    private static boolean endsLine(String text) {
+        return text.endsWith("\n") || text.endsWith("\r");
+    }
+
+    /** Returns the text up to and including the next line break, or an empty string at the end. */
     private String nextPiece() throws IOException {
         StringBuilder text = new StringBuilder();
-        boolean ended = false;
-        while (!ended && text.length() < MAX_PIECE) {
-            if (position == limit) {
-                position = 0;
-                limit = Math.max(0, source.read(buffer));
-                if (limit == 0) {
-                    break;
-                }
-            }
+        char last = 0;
+        while (last != '\n' && last != '\r' && text.length() < MAX_PIECE && fill()) {
             int from = position;
-            while (!ended && position < limit) {
-                ended = buffer[position++] == '\n';
-            }
+            do {
+                last = buffer[position++];
+            } while (last != '\n' && last != '\r' && position < limit);
             text.append(buffer, from, position - from);
         }
+        if (last == '\r' && fill() && buffer[position] == '\n') {
+            text.append(buffer[position++]);
+        }
         return text.toString();
+    }
+
+    /** Returns whether the buffer has another character, after reading more if necessary. */
+    private boolean fill() throws IOException {
+        if (position == limit) {
+            position = 0;
+            limit = Math.max(0, source.read(buffer));
+        }
+        return position < limit;
     }
 
     @Override

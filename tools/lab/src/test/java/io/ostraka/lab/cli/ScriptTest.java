@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -191,7 +192,7 @@ class ScriptTest {
                         "{find: 'c', filter: {_id: 'a'}, collation: {locale: 'simple'}}",
                         "--shards=2"))
                 .contains("key: {_id: \"hashed\"}")
-                .doesNotContain("createIndex");
+                .doesNotContain("createIndex(");
     }
 
     @Test
@@ -230,5 +231,31 @@ class ScriptTest {
                         "{msg: 'Slow query', attr: {ns: 'shop.$cmd', command: {update: 'c', updates: 9}}}",
                         "--shards=2"))
                 .contains("shardCollection");
+    }
+
+    private String shardedByRegion(String indexes) throws IOException {
+        var _ = plan("{indexes: [" + indexes + "]}", "{insert: 'c'}", "ostraka", "--shards=2");
+        return LabRun.of("--dump", directory.resolve("c.bson"), "--key={'m.region': 1}")
+                .out();
+    }
+
+    @Test
+    void reusesALongerIndexAndNamesANewOne() throws IOException {
+        assertThat(shardedByRegion("{name: 'i', key: {'m.region': 1, t: -1}}"))
+                .contains("shardCollection", "or be global")
+                .doesNotContain("createIndex", "new index");
+        assertThat(shardedByRegion("{name: 'i', key: {'m.region': -1}}"))
+                .contains("createIndex({\"m.region\": 1})", "needs the new index {\"m.region\": 1}", "syncIndexes()");
+    }
+
+    @Test
+    void shardsAFewLargeGridFsChunksByTheUsualKey() throws IOException {
+        Files.write(
+                directory.resolve("fs.chunks.json"),
+                IntStream.range(0, 25)
+                        .mapToObj(i -> "{files_id: " + i + ", n: 0, data: '" + "x".repeat(9_000) + "'}")
+                        .toList());
+        assertThat(script("{}", "{insert: 'c'}", "--shards=2"))
+                .contains("shardCollection: \"shop.fs.chunks\", key: {files_id: 1, n: 1}");
     }
 }

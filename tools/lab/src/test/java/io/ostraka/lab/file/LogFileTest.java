@@ -65,6 +65,7 @@ class LogFileTest {
         assertThat(read(text))
                 .isEqualTo(ENTRIES.stream().map(BsonDocument::parse).toList())
                 .isEqualTo(read(compressed))
+                .isEqualTo(read(text.replace("\n", "\r")))
                 .isEqualTo(read("\uFEFF" + text.replace("\n", "\r\n")));
         assertThat(errors).isEmpty();
     }
