@@ -288,7 +288,8 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));
-        all.add(DataSizesCommand.of(member.views(), member.parts().proposer().reserve()::spareBytes));
+        all.add(DataSizesCommand.of(
+                member.views(), member.parts().proposer().reserve()::spareBytes, member.fsyncLock()::isLocked));
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
                         member.views(),

@@ -24,7 +24,7 @@ export function problemCard(problem) {
     `section.card.problem.${isCritical(problem) ? "critical" : "warning"}`,
     row(element("h2", problem.title), problem.ns && push(collectionLink(problem.ns))),
     element("p", problem.detail),
-    command(problem.command),
+    problem.command && command(problem.command),
   );
 }
 

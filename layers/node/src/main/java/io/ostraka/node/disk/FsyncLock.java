@@ -106,4 +106,8 @@ public final class FsyncLock {
             changing.unlock();
         }
     }
+
+    public boolean isLocked() {
+        return gate.locks() > 0;
+    }
 }

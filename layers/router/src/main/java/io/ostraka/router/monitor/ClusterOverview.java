@@ -110,13 +110,7 @@ final class ClusterOverview {
                         Replies.list(status, "recentDecisions").stream()
                                 .map(DataMovements::decision)
                                 .toList());
-        if (!enabled) {
-            problems.add(problem(
-                    "balancerOff",
-                    "The balancer is off",
-                    "Data is not rebalanced, zones are not enforced and drains wait.",
-                    "sh.startBalancer()"));
-        }
+        problems.addAll(BlockerProblems.of(status));
     }
 
     private record CollectionLoad(BsonDocument metadata, KeySamples load) {}
@@ -194,8 +188,9 @@ final class ClusterOverview {
         if (HotSpots.needsDiagnosis(counts, key, ids)) {
             RoutingTable table = probe.table(namespace);
             HotSpots.diagnose(probe, table, ids, counts.end() - counts.start())
-                    .map(found ->
-                            found.getString("code").equals("hotRange") ? found : remedies.complete(found, table, probe))
+                    .map(found -> Set.of("hotRange", "hotColocatedValue").contains(found.getString("code"))
+                            ? found
+                            : remedies.complete(found, table, probe))
                     .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
         }
     }

@@ -107,6 +107,10 @@ final class HotSpots {
 
     private static Document explain(
             ClusterProbe probe, RoutingTable table, String title, List<KeySamples.Access> accesses) {
+        Optional<Document> colocated = explainColocated(probe, table, title, accesses);
+        if (colocated.isPresent()) {
+            return colocated.get();
+        }
         Map.Entry<BsonDocument, Double> top =
                 KeySamples.heaviest(accesses, KeySamples.Access::value, 1).getFirst();
         if (top.getValue() > 0.5) {
@@ -133,6 +137,44 @@ final class HotSpots {
                         "The busiest key ranges are on one shard, and this collection is balanced only by size. Let the balancer spread them.",
                         adminCommand(
                                 new Document("configureCollectionBalancing", namespace).append("balanceByLoad", true)));
+    }
+
+    /** Neither a longer key nor the balancer can divide one value of a group's shared fields. */
+    private static Optional<Document> explainColocated(
+            ClusterProbe probe, RoutingTable table, String title, List<KeySamples.Access> accesses) {
+        String namespace = table.namespace().toString();
+        BsonDocument stored = probe.find("collections", new Document("_id", namespace)).stream()
+                .findFirst()
+                .orElseGet(BsonDocument::new);
+        BsonDocument group = Replies.section(stored, "colocation");
+        if (group.isEmpty() || probe.count("collections", new Document("colocation.group", group.get("group"))) < 2) {
+            return Optional.empty();
+        }
+        Map.Entry<BsonDocument, Double> top = KeySamples.heaviest(
+                        accesses, access -> prefix(access.value(), Replies.number(group, "fields")), 1)
+                .getFirst();
+        Document leave = new Document("shardCollection", namespace)
+                .append("key", table.key().pattern());
+        if (Replies.flag(stored, "unique")) {
+            leave.append("unique", true);
+        }
+        return Optional.of(top)
+                .filter(value -> value.getValue() > 0.5)
+                .map(value -> problem(
+                        "hotColocatedValue",
+                        title,
+                        String.format(
+                                Locale.ROOT,
+                                "The value %s is %.0f%% of that load, and a colocation group never divides a value of its shared fields. Take the collection out of the group, or colocate by keys that share more fields.",
+                                label(value.getKey()),
+                                100 * value.getValue()),
+                        adminCommand(leave.append("colocateWith", false))));
+    }
+
+    private static BsonDocument prefix(BsonDocument key, long fields) {
+        BsonDocument prefix = new BsonDocument();
+        key.entrySet().stream().limit(fields).forEach(field -> prefix.put(field.getKey(), field.getValue()));
+        return prefix;
     }
 
     private static boolean balancesByLoad(ClusterProbe probe, String namespace) {

@@ -321,8 +321,9 @@ public final class BalancerPolicy {
                         .stream()
                         .toList(),
                 round.hotSpots.stream()
-                        .filter(spot ->
-                                spot.namespace().equals(collection.table().namespace()))
+                        .filter(spot -> spot.namespace()
+                                        .equals(collection.table().namespace())
+                                || spot.leader().equals(collection.table().namespace()))
                         .toList(),
                 Set.copyOf(round.tooCostly));
     }

@@ -2,8 +2,10 @@ package io.ostraka.sharding.balancer;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -44,9 +46,24 @@ public record ClusterLoad(
      * @param key the encoded {@code bound}, or empty if the operation has no current shard key
      * @param period 0 for the oldest period
      * @param rate the operations per second that it stands for in its period
+     * @param member the colocated collection that it ran on, if {@code collection} is its group's leader
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Sample(ShardId shard, UUID collection, byte[] key, RawDocument bound, int period, double rate) {}
+    public record Sample(
+            ShardId shard,
+            UUID collection,
+            byte[] key,
+            RawDocument bound,
+            int period,
+            double rate,
+            Optional<GroupMember> member) {
+        public Sample(ShardId shard, UUID collection, byte[] key, RawDocument bound, int period, double rate) {
+            this(shard, collection, key, bound, period, rate, Optional.empty());
+        }
+    }
+
+    /** A member of a colocation group that shares so many leading key fields. */
+    public record GroupMember(Namespace namespace, int sharedFields) {}
 
     /** A range that left {@code origin} because of its load. {@code bytes} is 0 if it had already left. */
     public record MovedRange(UUID collection, KeyRange range, ShardId origin, long bytes) {}

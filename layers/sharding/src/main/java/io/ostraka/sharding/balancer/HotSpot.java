@@ -14,12 +14,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** An overloaded shard that no migration relieves. {@code detail} gives the figures and the remedy. */
+/**
+ * An overloaded shard that no migration relieves. {@code detail} gives the figures and the remedy.
+ *
+ * @param namespace the busiest collection
+ * @param leader the leader of its colocation group, or else the collection itself
+ */
 @NullMarked
-public record HotSpot(Namespace namespace, ShardId shard, String reason, String detail) {
+public record HotSpot(Namespace namespace, Namespace leader, ShardId shard, String reason, String detail) {
 
     /** Explains the load of the shard's busiest collection. {@code costlyMove} describes the best rejected move. */
     static HotSpot diagnose(LoadLedger ledger, ShardId shard, List<SampledChunk> chunks, Optional<String> costlyMove) {
@@ -30,18 +37,49 @@ public record HotSpot(Namespace namespace, ShardId shard, String reason, String 
         Comparator<List<Sample>> byRate =
                 Comparator.comparingDouble(samples -> Rates.of(samples).mean());
         var busiest = Collections.max(collections.entrySet(), Map.Entry.comparingByValue(byRate));
-        Namespace namespace = busiest.getKey();
+        Namespace leader = busiest.getKey();
         List<Sample> hottest = Collections.max(LoadSplits.byKey(busiest.getValue()), byRate);
+        boolean hotValue = Rates.of(hottest).mean() > ledger.rate(shard) / 2;
+        Optional<ClusterLoad.GroupMember> member = Collections.max(
+                        (hotValue ? hottest : busiest.getValue())
+                                .stream()
+                                        .collect(Collectors.groupingBy(
+                                                Sample::member, LinkedHashMap::new, Collectors.toList()))
+                                        .values(),
+                        byRate)
+                .getFirst()
+                .member();
+        Namespace namespace = member.map(ClusterLoad.GroupMember::namespace).orElse(leader);
         String figures = String.format(
                 Locale.ROOT,
-                "%s serves %.0f operations/s, %.0f of them on this collection; the target is %.0f. ",
+                "%s serves %.0f operations/s, %.0f of them on this %s; the target is %.0f. ",
                 shard,
                 ledger.rate(shard),
                 Rates.of(busiest.getValue()).mean(),
+                member.isPresent() ? "colocation group" : "collection",
                 ledger.target(Optional.empty()));
-        if (Rates.of(hottest).mean() > ledger.rate(shard) / 2) {
+        if (hotValue && member.isPresent()) {
+            BsonDocument value = new BsonDocument();
+            hottest.getFirst().bound().toBson().entrySet().stream()
+                    .limit(member.get().sharedFields())
+                    .forEach(field -> value.put(field.getKey(), field.getValue()));
             return new HotSpot(
                     namespace,
+                    leader,
+                    shard,
+                    "hotColocatedValue",
+                    figures
+                            + String.format(
+                                    Locale.ROOT,
+                                    "The value %s takes %.0f, mostly on %s, and a group never divides a value of its shared fields. Take that collection out of the group by repeating its shardCollection with colocateWith: false, or colocate by keys that share more fields.",
+                                    MessageJson.of(value),
+                                    Rates.of(hottest).mean(),
+                                    namespace));
+        }
+        if (hotValue) {
+            return new HotSpot(
+                    namespace,
+                    leader,
                     shard,
                     "hotValue",
                     figures
@@ -55,6 +93,7 @@ public record HotSpot(Namespace namespace, ShardId shard, String reason, String 
                 || isMonotonic(busiest.getValue(), (a, b) -> Arrays.compareUnsigned(b, a))) {
             return new HotSpot(
                     namespace,
+                    leader,
                     shard,
                     "monotonicKey",
                     figures
@@ -63,12 +102,14 @@ public record HotSpot(Namespace namespace, ShardId shard, String reason, String 
         return costlyMove
                 .map(move -> new HotSpot(
                         namespace,
+                        leader,
                         shard,
                         "tooCostly",
                         move + " That is too long; use moveRange if the load will last."))
                 .orElseGet(
                         () -> new HotSpot(
                                 namespace,
+                                leader,
                                 shard,
                                 "noMovableRange",
                                 figures

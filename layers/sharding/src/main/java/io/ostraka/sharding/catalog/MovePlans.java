@@ -102,24 +102,7 @@ public final class MovePlans {
                     if (from.equals(to)) {
                         return Optional.empty();
                     }
-                    catalog.collection(namespace).ifPresent(row -> RetainedLayout.reject(row, "migrate chunks of"));
-                    if (catalog.collection(namespace)
-                            .filter(Reshardings::isMarked)
-                            .isPresent()) {
-                        throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                                "Cannot migrate chunks of '%s' while it is being resharded", namespace);
-                    }
-                    catalog.collection(namespace)
-                            .map(CollectionRow::document)
-                            .ifPresent(StoredGlobalIndex::checkSettled);
-                    boolean allowed = catalog.collection(namespace)
-                            .map(CollectionRow::mayMove)
-                            .orElse(true);
-                    if (!allowed) {
-                        throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                "Migrations of '%s' are disabled. Enable them with sh.enableMigrations(\"%s\").",
-                                namespace, namespace);
-                    }
+                    catalog.collection(namespace).ifPresent(MovePlans::checkMayMigrate);
                     boolean whole = Arrays.equals(
                                     key.encodeBound(min),
                                     rows.getFirst().range().min())
@@ -345,5 +328,21 @@ public final class MovePlans {
 
     private MovePlan require(UUID id) {
         return get(id).orElseThrow(() -> NO_SUCH_KEY.because("Migration %s has finished or does not exist", id));
+    }
+
+    /** Throws the error that names why a collection's chunks may not migrate. */
+    public static void checkMayMigrate(CollectionRow collection) {
+        Namespace namespace = collection.namespace();
+        RetainedLayout.reject(collection, "migrate chunks of");
+        if (Reshardings.isMarked(collection)) {
+            throw RESHARD_COLLECTION_IN_PROGRESS.because(
+                    "Cannot migrate chunks of '%s' while it is being resharded", namespace);
+        }
+        StoredGlobalIndex.checkSettled(collection.document());
+        if (!collection.mayMove()) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Migrations of '%s' are disabled. Enable them with sh.enableMigrations(\"%s\").",
+                    namespace, namespace);
+        }
     }
 }

@@ -29,6 +29,7 @@ import io.ostraka.sharding.config.balancer.CollectionBalancingCommands;
 import io.ostraka.sharding.config.balancer.Defragmenter;
 import io.ostraka.sharding.config.balancer.LoadCollector;
 import io.ostraka.sharding.config.balancer.LoadInputs;
+import io.ostraka.sharding.config.balancer.MigrationBlockers;
 import io.ostraka.sharding.config.balancer.SplitSettingsPublisher;
 import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
@@ -347,7 +348,8 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new CollectionDdlCommands(services, untilClosed).all());
         all.add(leases.command());
         all.add(shards.command());
-        all.addAll(new BalancerCommands(services, balancer, moves, loads).all());
+        MigrationBlockers blockers = new MigrationBlockers(services, moves, balancer, this::execute);
+        all.addAll(new BalancerCommands(services, balancer, moves, loads, blockers).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());
@@ -367,7 +369,8 @@ public final class ConfigServer implements AutoCloseable {
         all.add(CheckMetadataCommand.of(services));
         AddShardCommand adding = new AddShardCommand(services, () -> clusterId, parts.connectionString());
         all.add(adding);
-        all.addAll(new DrainCommands(services, new ShardDrainer(services, moves, balancer), adding, transitions).all());
+        all.addAll(
+                new DrainCommands(services, new ShardDrainer(services, blockers, balancer), adding, transitions).all());
         all.add(RejoinCheck.command(services.catalog()));
         all.replaceAll(ShardOutageReporter::of);
         return ClusterIdReporter.around(all, () -> clusterId);

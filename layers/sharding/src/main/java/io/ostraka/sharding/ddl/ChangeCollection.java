@@ -12,6 +12,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.write.NewDocument;
 import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -241,5 +242,22 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
         ShapeChange.Drop drop = new ShapeChange.Drop(request);
         drop.check(new BsonDocument("shard", shape));
         return drop.going(shape);
+    }
+
+    /** Returns the indexes that a stored operation is building and that no shard had before. */
+    public static List<String> newIndexes(BsonDocument stored) {
+        ChangeCollection change = of(stored);
+        if (change.shapes.isEmpty() || !change.error.isEmpty() || !builds(change.request(), Optional.empty())) {
+            return List.of();
+        }
+        List<String> names = new ArrayList<>(indexNames(change.request.command()));
+        change.shapes.values().forEach(shape -> names.removeAll(indexNames(shape.asDocument())));
+        return names;
+    }
+
+    private static List<String> indexNames(BsonDocument holder) {
+        return holder.getArray("indexes").stream()
+                .map(index -> index.asDocument().getString("name").getValue())
+                .toList();
     }
 }

@@ -7,8 +7,10 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -19,9 +21,11 @@ import org.jspecify.annotations.NullMarked;
 public final class DataSizesCommand {
     private DataSizesCommand() {}
 
-    public static Command<?> of(Views views, LongSupplier freeBytes) {
+    public static Command<?> of(Views views, LongSupplier freeBytes, BooleanSupplier fsyncLocked) {
         return CommandSpec.internal(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse)
-                .handle((_, _) -> sizes(views).append("freeBytes", new BsonInt64(freeBytes.getAsLong())));
+                .handle((_, _) -> sizes(views)
+                        .append("freeBytes", new BsonInt64(freeBytes.getAsLong()))
+                        .append("fsyncLocked", BsonBoolean.valueOf(fsyncLocked.getAsBoolean())));
     }
 
     private static BsonDocument sizes(Views views) {
@@ -32,7 +36,9 @@ public final class DataSizesCommand {
                 if (entry.ownership().isPresent()) {
                     String name = entry.namespace().toString();
                     bytes.put(name, new BsonInt64(view.totals(entry).ownedBytes()));
-                    if (KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
+                    // A shard without chunks gets the indexes when it receives one.
+                    if (!entry.ownership().get().owned().isEmpty()
+                            && KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
                         withoutKeyIndex.add(new BsonString(name));
                     }
                 }

@@ -77,8 +77,12 @@ class BalanceByLoadTest {
     }
 
     private void updateUntil(int first, int end, BooleanSupplier done) {
+        updateUntil(collection, first, end, done);
+    }
+
+    private void updateUntil(MongoCollection<Document> target, int first, int end, BooleanSupplier done) {
         Awaiting.await(() -> {
-            collection.bulkWrite(
+            target.bulkWrite(
                     random.ints(BATCH, first, end)
                             .mapToObj(id -> new UpdateOneModel<Document>(Filters.eq(id), Updates.inc("n", 1)))
                             .toList(),
@@ -129,6 +133,30 @@ class BalanceByLoadTest {
     void oneHotKeyIsReported() {
         updateUntil(7, 8, () -> logged("hotValue"));
         assertThat(admin.owners("d.c")).containsExactly("shard0");
+    }
+
+    @Test
+    void aHotColocatedValueIsReportedForItsCollection() {
+        admin.run("{shardCollection: 'd.boards', key: {tenant: 1, _id: 1}}");
+        admin.run("{shardCollection: 'd.cards', key: {tenant: 1, board: 1}, colocateWith: 'd.boards'}");
+        MongoCollection<Document> cards = admin.client().getDatabase("d").getCollection("cards");
+        cards.insertMany(IntStream.range(0, 10)
+                .mapToObj(id -> new Document("_id", id).append("tenant", 7).append("board", id))
+                .toList());
+        updateUntil(cards, 0, 10, () -> logged("hotColocatedValue"));
+        assertThat(admin.run("{balancerCollectionStatus: 'd.cards'}")
+                        .get("load", Document.class)
+                        .getList("hotSpots", Document.class))
+                .singleElement()
+                .satisfies(spot -> assertThat(spot).containsEntry("ns", "d.cards"))
+                .satisfies(spot ->
+                        assertThat(spot.getString("detail")).contains("{\"tenant\": 7}", "colocateWith: false"));
+        updateUntil(
+                cards,
+                0,
+                10,
+                () -> admin.run("{clusterOverview: 1}").getList("problems", Document.class).stream()
+                        .anyMatch(problem -> problem.getString("code").equals("hotColocatedValue")));
     }
 
     @Test

@@ -119,7 +119,7 @@ class ConfigServersAwayTest {
                 assertThat(admin.run("{removeShard: 'going'}").get("state")).isEqualTo("started");
                 Awaiting.await(() -> admin.run("{removeShard: 'going'}")
                         .getString("note")
-                        .matches(".*; (the balancer cannot continue|a migration from this shard is waiting): .*"));
+                        .matches("(?s).*(The balancer cannot continue|A migration from going is waiting): .*"));
             }
         }
     }

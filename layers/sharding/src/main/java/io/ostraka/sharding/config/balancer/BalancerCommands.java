@@ -33,9 +33,9 @@ import org.bson.BsonString;
  * <pre>
  * { balancerStart: 1 }  →  { }
  * { balancerStop: 1 }   →  { }   after the running round has ended; 50 if maxTimeMS passes first
- * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds, recentDecisions? }
+ * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds, blockers?, recentDecisions? }
  * { balancerCollectionStatus: "db.coll", dryRun: bool? }
- *     → { chunkSize, balancerCompliant, firstComplianceViolation?, detail?, note?, balanceByLoad, load?, plannedMoves? }
+ *     → { chunkSize, balancerCompliant, firstComplianceViolation?, detail?, note?, blockers?, balanceByLoad, load?, plannedMoves? }
  * </pre>
  */
 public final class BalancerCommands {
@@ -50,8 +50,15 @@ public final class BalancerCommands {
     private final LoadInputs loads;
     private final Balancer balancer;
     private final ChunkMigrations moves;
+    private final MigrationBlockers blockers;
 
-    public BalancerCommands(ConfigServices services, Balancer balancer, ChunkMigrations moves, LoadInputs loads) {
+    public BalancerCommands(
+            ConfigServices services,
+            Balancer balancer,
+            ChunkMigrations moves,
+            LoadInputs loads,
+            MigrationBlockers blockers) {
+        this.blockers = blockers;
         this.loads = loads;
         this.services = services;
         this.balancer = balancer;
@@ -97,6 +104,7 @@ public final class BalancerCommands {
                         "mode", new BsonString(services.settings().balancerOn() ? "full" : "off"))
                 .append("inBalancerRound", BsonBoolean.valueOf(balancer.isInRound()))
                 .append("numBalancerRounds", new BsonInt64(balancer.rounds()));
+        MigrationBlocker.putInto(reply, blockers.all());
         List<BsonDocument> decisions = balancer.recentDecisions();
         return decisions.isEmpty() ? reply : reply.append("recentDecisions", new BsonArray(decisions));
     }
@@ -111,6 +119,7 @@ public final class BalancerCommands {
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         ClusterLoad load = loads.load(state, request.dryRun() ? Set.of(collection.uuid()) : Set.of());
         BalancerPolicy.Plan status = BalancerPolicy.status(state, load, collection);
+        List<MigrationBlocker> found = blockers.ofCollection(namespace);
         boolean defragmenting = row.flatMap(CollectionRow::defragmentation).isPresent();
         BsonDocument reply = new BsonDocument(
                         "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
@@ -126,8 +135,16 @@ public final class BalancerCommands {
                             "firstComplianceViolation",
                             new BsonString(move.reason().word()))
                     .append("detail", new BsonString(move.detail()));
-            obstacle(collection, move.reason()).ifPresent(why -> reply.append("note", new BsonString(why)));
+            // A drain ignores some blockers.
+            List<MigrationBlocker> relevant = found.stream()
+                    .filter(blocker -> move.reason() != BalancerPolicy.Reason.DRAINING
+                            || blocker.shards().contains(move.from()))
+                    .toList();
+            if (!relevant.isEmpty()) {
+                reply.append("note", new BsonString(MigrationBlocker.text(relevant)));
+            }
         }
+        MigrationBlocker.putInto(reply, found);
         reply.append(
                 "balanceByLoad",
                 BsonBoolean.valueOf(
@@ -162,25 +179,5 @@ public final class BalancerCommands {
                         new BsonArray(load.unsampled().stream()
                                 .map(shard -> new BsonString(shard.name()))
                                 .toList()));
-    }
-
-    /** Why nothing is done about it, if nothing is. */
-    private Optional<String> obstacle(ClusterState.Collection collection, BalancerPolicy.Reason reason) {
-        if (!services.settings().balancerOn()) {
-            return Optional.of("the balancer is disabled; run sh.startBalancer()");
-        }
-        if (!services.settings().inWindow(services.clock().wallMillis())) {
-            return Optional.of("the balancer is outside its active window");
-        }
-        if (!collection.mayLeave()) {
-            return Optional.of("migrations are disabled; run sh.enableMigrations(), or wait for resharding to finish");
-        }
-        if (!collection.mayMove() && reason != BalancerPolicy.Reason.DRAINING) {
-            return Optional.of("balancing is disabled for the collection; run sh.enableBalancing()");
-        }
-        return collection.table().shards().stream()
-                .flatMap(shard -> moves.lastFailure(shard).stream())
-                .findFirst()
-                .map(why -> "the last migration was aborted: " + why);
     }
 }

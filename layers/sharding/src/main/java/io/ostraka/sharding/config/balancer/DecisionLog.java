@@ -42,7 +42,8 @@ final class DecisionLog {
     }
 
     static BsonDocument describe(HotSpot spot) {
-        return new BsonDocument("shard", new BsonString(spot.shard().name()))
+        return new BsonDocument("ns", new BsonString(spot.namespace().toString()))
+                .append("shard", new BsonString(spot.shard().name()))
                 .append("reason", new BsonString(spot.reason()))
                 .append("detail", new BsonString(spot.detail()));
     }

@@ -159,8 +159,12 @@ public final class LoadInputs {
     /** Counts the operations on a colocated collection for its leader, by whole prefix values. */
     private List<ClusterLoad.Sample> ofLeaders(List<ClusterLoad.Sample> samples) {
         Map<UUID, ColocationGroup> groups = new HashMap<>();
+        Map<UUID, ClusterLoad.GroupMember> members = new HashMap<>();
         ColocationGroup.all(services.catalog().collections(Optional.empty()))
-                .forEach(group -> group.members().forEach(member -> groups.put(member.uuid(), group)));
+                .forEach(group -> group.members().forEach(member -> {
+                    groups.put(member.uuid(), group);
+                    members.put(member.uuid(), new ClusterLoad.GroupMember(member.namespace(), group.fields()));
+                }));
         return samples.stream()
                 .map(sample -> {
                     ColocationGroup group = groups.get(sample.collection());
@@ -175,7 +179,8 @@ public final class LoadInputs {
                             key.encodeBound(bound),
                             RawDocument.of(bound),
                             sample.period(),
-                            sample.rate());
+                            sample.rate(),
+                            Optional.ofNullable(members.get(sample.collection())));
                 })
                 .toList();
     }

@@ -14,6 +14,7 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import java.util.ArrayList;
@@ -63,13 +64,7 @@ public final class Colocation {
             moves.move(namespace, min, max, to, waitForDelete, operation);
             return;
         }
-        for (CollectionRow member : group.members()) {
-            if (!member.mayMove()) {
-                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "Cannot migrate a range of '%s': migrations of the colocated '%s' are disabled",
-                        namespace, member.namespace());
-            }
-        }
+        group.members().forEach(MovePlans::checkMayMigrate);
         ShardKey key = group.leader().key();
         BsonDocument low = group.translate(min, key);
         BsonDocument high = group.translate(max, key);

@@ -9,6 +9,7 @@ import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.balancer.MigrationBlocker;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.stats.TransitionCounters;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.bson.BsonString;
  * Commands that remove shards and transition to or from a dedicated config server.
  *
  * <pre>
- * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, note?, dbsToMove?, collectionsToMove? }
+ * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, note?, blockers?, dbsToMove?, collectionsToMove? }
  * { transitionToDedicatedConfigServer: 1 }  →  the same for shard "config", and "pendingDataCleanup" before it is completed
  * { transitionFromDedicatedConfigServer: 1 }             →  { }   the config servers hold documents from now on, as shard "config"
  * </pre>
@@ -106,8 +107,14 @@ public final class DrainCommands {
             if (id.equals(ShardId.CONFIG)) {
                 transitions.leaves();
             }
-            return told("draining started successfully", "started", id)
-                    .append("note", new BsonString("run the command again to check progress" + draining.obstacle(id)))
+            List<MigrationBlocker> blockers = draining.blockers(id);
+            return MigrationBlocker.putInto(told("draining started successfully", "started", id), blockers)
+                    .append(
+                            "note",
+                            new BsonString(
+                                    blockers.isEmpty()
+                                            ? "run the command again to check progress"
+                                            : MigrationBlocker.text(blockers)))
                     .append("dbsToMove", ShardDrainer.names(draining.databases(id)));
         }
         ShardDrainer.Left left = draining.complete(id, operation);
@@ -121,7 +128,7 @@ public final class DrainCommands {
             return told("waiting for data to be cleaned up", "pendingDataCleanup", id)
                     .append("pendingRangeDeletions", left.remaining().get(ShardDrainer.CLEANING));
         }
-        return left.into(told("draining ongoing", "ongoing", id), draining.obstacle(id));
+        return left.into(told("draining ongoing", "ongoing", id), draining.blockers(id));
     }
 
     private static BsonDocument told(String text, String state, ShardId id) {
@@ -158,15 +165,10 @@ public final class DrainCommands {
         }
         ShardDrainer.Left left = draining.left(shard.id(), operation);
         reply.append("state", new BsonString(left.isNothing() ? "drainingComplete" : "ongoing"));
-        String obstacle = left.isNothing() ? "" : draining.obstacle(shard.id());
-        if (!obstacle.isEmpty() || !left.held().isEmpty()) {
-            reply.append(
-                    "obstacle",
-                    new BsonString(
-                            obstacle.isEmpty()
-                                    ? "not moved: " + String.join(", ", left.held())
-                                    : obstacle.substring("; ".length())));
+        List<MigrationBlocker> blockers = left.isNothing() ? List.of() : draining.blockers(shard.id());
+        if (!blockers.isEmpty()) {
+            reply.append("obstacle", new BsonString(MigrationBlocker.text(blockers)));
         }
-        return left.into(reply, obstacle);
+        return left.into(reply, blockers);
     }
 }

@@ -13,7 +13,8 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.balancer.Balancer;
-import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.balancer.MigrationBlocker;
+import io.ostraka.sharding.config.balancer.MigrationBlockers;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
@@ -36,12 +37,12 @@ public final class ShardDrainer {
                     + "to move them sooner.";
 
     private final ConfigServices services;
-    private final ChunkMigrations moves;
+    private final MigrationBlockers blockers;
     private final Balancer balancer;
 
-    public ShardDrainer(ConfigServices services, ChunkMigrations moves, Balancer balancer) {
+    public ShardDrainer(ConfigServices services, MigrationBlockers blockers, Balancer balancer) {
         this.services = services;
-        this.moves = moves;
+        this.blockers = blockers;
         this.balancer = balancer;
     }
 
@@ -115,9 +116,8 @@ public final class ShardDrainer {
      * @param remaining counts, {@code {chunks, dbs, jumboChunks, collectionsToMove, moves}} and those only the shard knows
      * @param databases whose primary it is
      * @param collections that are never split
-     * @param held collections that may not be moved, and why
      */
-    record Left(BsonDocument remaining, List<String> databases, List<String> collections, List<String> held) {
+    record Left(BsonDocument remaining, List<String> databases, List<String> collections) {
         boolean isNothing() {
             return remaining.values().stream()
                     .allMatch(value -> value.asNumber().longValue() == 0);
@@ -130,11 +130,10 @@ public final class ShardDrainer {
                             || entry.getValue().asNumber().longValue() == 0);
         }
 
-        /** Adds {@code {remaining, note, dbsToMove, collectionsToMove}}. */
-        BsonDocument into(BsonDocument reply, String why) {
-            String heldBack = held.isEmpty() ? "" : "; not moved: " + String.join(", ", held);
-            return reply.append("remaining", remaining)
-                    .append("note", new BsonString(NOTE + heldBack + why))
+        /** Adds {@code {remaining, note, blockers, dbsToMove, collectionsToMove}}. */
+        BsonDocument into(BsonDocument reply, List<MigrationBlocker> blockers) {
+            return MigrationBlocker.putInto(reply.append("remaining", remaining), blockers)
+                    .append("note", new BsonString(blockers.isEmpty() ? NOTE : MigrationBlocker.text(blockers)))
                     .append("dbsToMove", names(databases))
                     .append("collectionsToMove", names(collections));
         }
@@ -164,7 +163,7 @@ public final class ShardDrainer {
         long chunks = 0;
         long jumbo = 0;
         List<String> collections = new ArrayList<>();
-        List<String> held = new ArrayList<>();
+
         for (CollectionRow row : services.catalog().collections(Optional.empty())) {
             List<ChunkRow> here = services.catalog().chunks(row.namespace()).stream()
                     .filter(chunk -> chunk.shard().equals(id))
@@ -178,9 +177,6 @@ public final class ShardDrainer {
                 chunks += here.size();
                 jumbo += here.stream().filter(ChunkRow::jumbo).count();
             }
-            if (!row.mayMove()) {
-                held.add(row.namespace() + " (its migrations are disabled, or it is being resharded)");
-            }
         }
         List<String> databases = databases(id);
         BsonDocument remaining = new BsonDocument("chunks", new BsonInt64(chunks))
@@ -188,7 +184,7 @@ public final class ShardDrainer {
                 .append("jumboChunks", new BsonInt64(jumbo))
                 .append("collectionsToMove", new BsonInt64(collections.size()))
                 .append("moves", new BsonInt64(underway + placing));
-        Left left = new Left(remaining, databases, collections, held);
+        Left left = new Left(remaining, databases, collections);
         if (left.isNothing()) {
             // Cursors keep what they read, so what is left behind can go at once.
             BsonDocument cleaned = services.shards().call(id, new CleanUpRequest().toBson(), operation.deadline());
@@ -202,20 +198,8 @@ public final class ShardDrainer {
         return left;
     }
 
-    /** Why nothing moves, if nothing does. */
-    String obstacle(ShardId id) {
-        if (!services.settings().balancerOn()) {
-            return "; the balancer is disabled, so draining waits for sh.startBalancer()";
-        }
-        if (!services.settings().inWindow(services.clock().wallMillis())) {
-            return "; the balancer is outside its active window";
-        }
-        return services.moves()
-                .waitsFor(id)
-                .map(why -> "; a migration from this shard is waiting: " + why)
-                .or(() -> balancer.hindrance().map(why -> "; the balancer cannot continue: " + why))
-                .or(() -> moves.lastFailure(id).map(why -> "; the last migration from this shard was aborted: " + why))
-                .orElse("");
+    List<MigrationBlocker> blockers(ShardId id) {
+        return blockers.ofDrain(id);
     }
 
     /**
