@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 final class StallingProxy implements AutoCloseable {
     enum Held {
         REQUEST,
-        REPLY
+        REPLY,
+        /** Other traffic continues. */
+        ONLY_THE_REQUEST
     }
 
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
@@ -71,7 +73,7 @@ final class StallingProxy implements AutoCloseable {
                     n = from.getInputStream().read(buffer)) {
                 boolean first = new String(buffer, 0, n, StandardCharsets.ISO_8859_1).contains(marker)
                         && stalled.complete(true);
-                if (stalled.isDone() && !(first && held == Held.REPLY)) {
+                if (held == Held.ONLY_THE_REQUEST ? first : stalled.isDone() && !(first && held == Held.REPLY)) {
                     resumed.join();
                 }
                 Workers.await(resumed, latency);

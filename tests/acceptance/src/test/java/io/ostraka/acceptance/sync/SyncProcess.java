@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** One run of {@code ostraka sync} on a thread of this JVM. */
-final class SyncProcess implements AutoCloseable {
+public final class SyncProcess implements AutoCloseable {
     private final StringWriter output = new StringWriter();
     private final CompletableFuture<Boolean> stop = new CompletableFuture<>();
     private final CompletableFuture<Integer> exit;
 
-    SyncProcess(List<String> arguments) {
+    public SyncProcess(List<String> arguments) {
         PrintWriter writer = new PrintWriter(output);
         exit = CompletableFuture.supplyAsync(
                 () -> SyncTool.run(arguments, new Output(writer, writer), stop),
@@ -27,25 +27,31 @@ final class SyncProcess implements AutoCloseable {
     }
 
     /** Starts a step; the empty one copies and follows. */
-    static SyncProcess start(String step, String from, String to, String... options) {
+    public static SyncProcess start(String step, String from, String to, String... options) {
         return new SyncProcess(Stream.concat(Stream.of(step, "--from", from, "--to", to), Stream.of(options))
                 .filter(argument -> !argument.isEmpty())
                 .toList());
     }
 
-    void awaitOutput(String text) {
+    public void awaitOutput(String text) {
         Awaiting.await(
                 Duration.ofMinutes(2), () -> exit.isDone() || output.toString().contains(text));
         assertThat(output.toString()).contains(text);
     }
 
-    void awaitFollowing() {
+    public void awaitFollowing() {
         awaitOutput("Following the source");
     }
 
-    String exitsWith(int code) {
+    public String exitsWith(int code) {
         int actual = exit.completeOnTimeout(-1, 3, TimeUnit.MINUTES).join();
         assertThat(actual).as("%s", output).isEqualTo(code);
+        return output.toString();
+    }
+
+    /** Returns the output, whatever the exit code. */
+    public String awaitExit() {
+        assertThat(exit).succeedsWithin(Duration.ofMinutes(3));
         return output.toString();
     }
 

@@ -9,6 +9,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.sync.client.Bsons;
@@ -120,6 +121,103 @@ class SyncSafetyTest {
         source.start("cutover", target).exitsWith(0);
         assertThat(source.isWritable()).isFalse();
         assertThat(target.isWritable()).isTrue();
+    }
+
+    @Test
+    void aDecidedCutoverFinishesWithoutTheSourceAndDespiteARejectedLimit() throws IOException {
+        source.run(
+                "{createIndexes: 'users', indexes: [{key: {t: 1}, name: 't', expireAfterSeconds: 60}]}",
+                "{createIndexes: 'gone', indexes: [{key: {t: 1}, name: 't', expireAfterSeconds: 60}]}");
+        copy();
+        assertThat(new SyncProcess(List.of("finish", "--to", target.uri)).exitsWith(1))
+                .contains("No cutover has been decided");
+        try (StallingProxy proxy = new StallingProxy(target, "decidedAt", StallingProxy.Held.REPLY);
+                MongoClient bypassing = MongoClients.create(
+                        "mongodb://127.0.0.1:" + target.cluster.port() + "/?appName=ostraka%20sync")) {
+            SyncProcess stalled = SyncProcess.start("cutover", source.uri, proxy.uri());
+            proxy.awaitStall();
+            bypassing.getDatabase("shop").getCollection("gone").drop();
+            assertThat(new SyncProcess(List.of("finish", "--to", target.uri)).exitsWith(0))
+                    .contains("shop.gone lacks a TTL");
+            proxy.resume();
+            stalled.awaitExit();
+        }
+        assertThat(target.isWritable()).isTrue();
+        assertThat(source.isWritable()).isFalse();
+        assertThat(target.collection("users").listIndexes(BsonDocument.class))
+                .anyMatch(index -> Bsons.number(index, "expireAfterSeconds") == 60);
+    }
+
+    @Test
+    void changesArriveWhileACollectionIsCopied() {
+        source.collection("large")
+                .insertMany(IntStream.range(0, 140)
+                        .mapToObj(i -> Bsons.encode(doc("_id", i, "p", "x".repeat(100_000))))
+                        .toList());
+        try (SyncProcess sync = source.start("", target, "--rate-limit", "0.5")) {
+            Awaiting.await(
+                    Duration.ofMinutes(1), () -> target.collection("large").countDocuments() > 0);
+            source.run(
+                    "{delete: 'large', deletes: [{q: {_id: {$in: [0, 130]}}, limit: 0}]}",
+                    "{update: 'large', updates: [{q: {_id: {$in: [1, 135]}}, u: {$set: {n: 1}}, multi: true}]}");
+            Awaiting.await(
+                    Duration.ofMinutes(1), () -> target.collection("large").countDocuments(doc("n", 1)) == 2);
+            assertThat(target.collection("large").countDocuments()).isLessThan(138);
+            assertThat(source.start("verify", target).exitsWith(1)).contains("The copy has not finished");
+            sync.awaitFollowing();
+        }
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void aCollectionCanBeReplacedWhileItsIndexesAreBuilt() throws IOException {
+        try (StallingProxy proxy = new StallingProxy(target, "slowIndex", StallingProxy.Held.ONLY_THE_REQUEST);
+                SyncProcess sync = SyncProcess.start("", source.uri, proxy.uri())) {
+            sync.awaitFollowing();
+            source.run("{createIndexes: 'users', indexes: [{key: {a: 1}, name: 'slowIndex'}]}");
+            proxy.awaitStall();
+            source.run("{insert: 'users', documents: [{_id: 3, e: 3}]}");
+            Awaiting.await(
+                    Duration.ofMinutes(1), () -> target.collection("users").countDocuments() == 3);
+            source.run("{drop: 'users'}", "{insert: 'users', documents: [{_id: 4}]}");
+            Awaiting.await(
+                    Duration.ofMinutes(1), () -> target.collection("users").countDocuments() == 0);
+            proxy.resume();
+            source.start("verify", target).exitsWith(0);
+        }
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void readAccessIsEnoughOnceTheWritesHaveStopped() {
+        try (Side secured = new Side(2, ClusterSettings.DEFAULT.withShards(2).withAuthentication("secret"))) {
+            secured.admin("{createUser: 'reader', pwd: 'secret', roles: ['readAnyDatabase', 'clusterMonitor']}");
+            secured.run("{createIndexes: 'users', indexes: [{key: {t: 1}, name: 't', expireAfterSeconds: 60}]}");
+            String reader = "mongodb://reader:secret@127.0.0.1:" + secured.cluster.port();
+            try (SyncProcess sync = SyncProcess.start("", reader, target.uri)) {
+                sync.awaitFollowing();
+            }
+            secured.run("{insert: 'users', documents: [{_id: 1}]}");
+            assertThat(SyncProcess.start("cutover", reader, target.uri).exitsWith(1))
+                    .contains("--writes-stopped");
+            assertThat(SyncProcess.start("cutover", reader, target.uri, "--writes-stopped")
+                            .exitsWith(0))
+                    .contains("The source is not blocked");
+            assertThat(target.contents()).isEqualTo(secured.contents());
+            assertThat(target.isWritable()).isTrue();
+        }
+    }
+
+    @Test
+    void checkTriesDocumentsOnTheTargetAndLeavesNothing(@TempDir Path directory) throws IOException {
+        source.run("{insert: 'lines', documents: [{_id: 7, tags: [1]}]}", "{insert: 'posts', documents: [{}]}");
+        Path plan = Files.writeString(
+                directory.resolve("plan.json"),
+                "{collections: [{namespace: 'shop.lines', shard: true, key: {tags: 1}}]}");
+        assertThat(source.start("check", target, "--plan", plan.toString(), "--exclude", "shop.posts")
+                        .exitsWith(1))
+                .contains("Cannot copy shop.lines {\"_id\": 7}", "also blocks writes to shop.posts", "Errors: 1.");
+        assertThat(target.client.listDatabaseNames()).noneMatch(name -> name.contains("sync") || name.equals("shop"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static io.ostraka.sync.client.Bsons.text;
 import com.mongodb.MongoNamespace;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.SyncException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads the definitions of a deployment's user collections. */
@@ -26,27 +30,39 @@ import org.jspecify.annotations.NullMarked;
 public final class Catalog {
     public static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
 
+    /** Holds the trials of definitions on the target. */
+    public static final String SCRATCH_DATABASE = "ostraka_sync_check";
+
     /** Server-owned collections, and the temporary ones that a DDL operation renames when it ends. */
     private static final Pattern INTERNAL = Pattern.compile(
             "system\\.(?!js$).*|tmp\\.agg_out\\.[-0-9a-f]{36}|tmp\\w{5}\\.(convertToCapped\\..*|renameCollection)");
 
     private Catalog() {}
 
-    static boolean isUserNamespace(String namespace) {
+    public static boolean isUserNamespace(String namespace) {
         int dot = namespace.indexOf('.');
         return !SYSTEM_DATABASES.contains(namespace.substring(0, dot))
                 && !INTERNAL.matcher(namespace.substring(dot + 1)).matches();
     }
 
+    /** Returns the collection in which MongoDB stores a time series. */
+    public static String bucketsOf(String namespace) {
+        return namespace.replaceFirst("\\.", ".system.buckets.");
+    }
+
     /** Returns the definitions by namespace. */
     public static Map<String, Definition> read(Endpoint side, Predicate<String> selected) {
         Map<String, Definition> all = new TreeMap<>();
-        for (String database : side.client().listDatabaseNames()) {
-            if (!SYSTEM_DATABASES.contains(database)) {
-                list(side, database, doc(), selected).forEach(each -> all.put(each.namespace(), each));
-            }
+        for (String database : userDatabases(side)) {
+            list(side, database, doc(), selected).forEach(each -> all.put(each.namespace(), each));
         }
         return all;
+    }
+
+    public static List<String> userDatabases(Endpoint side) {
+        return side.client().listDatabaseNames().into(new ArrayList<>()).stream()
+                .filter(database -> !SYSTEM_DATABASES.contains(database) && !database.equals(SCRATCH_DATABASE))
+                .toList();
     }
 
     public static Optional<Definition> find(Endpoint side, String namespace) {
@@ -58,14 +74,14 @@ public final class Catalog {
     private static List<Definition> list(
             Endpoint side, String database, BsonDocument filter, Predicate<String> selected) {
         List<Definition> found = new ArrayList<>();
-        for (BsonDocument entry : side.client()
+        for (RawBsonDocument entry : side.client()
                 .getDatabase(database)
-                .listCollections(BsonDocument.class)
+                .listCollections(RawBsonDocument.class)
                 .filter(filter)
                 .into(new ArrayList<>())) {
             String namespace = database + "." + text(entry, "name");
             if (isUserNamespace(namespace) && selected.test(namespace)) {
-                BsonDocument options = entry.getDocument("options", doc());
+                BsonDocument options = decode(namespace, entry).getDocument("options", doc());
                 found.add(
                         options.containsKey("viewOn")
                                 ? new Definition(namespace, options, List.of(), Placement.UNSHARDED)
@@ -80,15 +96,24 @@ public final class Catalog {
     }
 
     private static List<BsonDocument> indexes(Endpoint side, String namespace) {
-        return side.collection(namespace).listIndexes(BsonDocument.class).into(new ArrayList<>()).stream()
+        return side.collection(namespace).listIndexes(RawBsonDocument.class).into(new ArrayList<>()).stream()
+                .map(index -> decode(namespace, index))
                 // A clustered index is created with its collection, and otherwise acts as the _id index.
                 .map(index -> flag(index, "clustered")
                         ? Bsons.merge(
                                 Bsons.without(index, List.of("clustered", "unique", Indexes.TTL)), doc("name", "_id_"))
                         : index)
                 .filter(index -> !text(index, "name").equals("_id_") || index.containsKey("global"))
-                .map(index -> Bsons.without(index, List.of("v", "ns", "background")))
+                .map(Indexes::portable)
                 .toList();
+    }
+
+    private static BsonDocument decode(String namespace, RawBsonDocument definition) {
+        if (!Bsons.survivesDecoding(definition)) {
+            throw new SyncException("Cannot copy the definition of " + namespace
+                    + ", which has invalid UTF-8 or a repeated field name. Correct it: " + definition.toJson());
+        }
+        return definition.decode(new BsonDocumentCodec());
     }
 
     private static Placement placement(Endpoint side, String namespace, BsonDocument options) {
@@ -96,7 +121,7 @@ public final class Catalog {
             return Placement.UNSHARDED;
         }
         boolean buckets = options.containsKey("timeseries") && !side.isOstraka();
-        String stored = buckets ? namespace.replaceFirst("\\.", ".system.buckets.") : namespace;
+        String stored = buckets ? bucketsOf(namespace) : namespace;
         List<BsonDocument> entries = side.list("config.collections", doc("_id", stored));
         if (entries.isEmpty() || flag(entries.getFirst(), "unsplittable")) {
             return Placement.UNSHARDED;
@@ -121,6 +146,8 @@ public final class Catalog {
                 flag(entry, "unique"),
                 "zones",
                 zones,
+                Placement.GLOBAL_UNIQUE,
+                entry.get(Placement.GLOBAL_UNIQUE, BsonBoolean.FALSE),
                 "extensions",
                 Stream.of("colocation", "keyDefaults")
                         .filter(entry::containsKey)

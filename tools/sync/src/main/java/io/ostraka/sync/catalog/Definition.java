@@ -9,8 +9,10 @@ import com.mongodb.MongoNamespace;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** A collection or view. {@code indexes} omits the ordinary {@code _id} index. */
@@ -44,10 +46,30 @@ public record Definition(String namespace, BsonDocument options, List<BsonDocume
         return options.containsKey(Indexes.TTL) || indexes.stream().anyMatch(index -> index.containsKey(Indexes.TTL));
     }
 
+    /** Returns whether the server deletes its documents by itself. */
+    public boolean hasLimits() {
+        return expires() || isCapped();
+    }
+
+    public Definition withoutColocation() {
+        return new Definition(
+                namespace, options, indexes, new Placement(Bsons.without(placement.fields(), List.of("colocateWith"))));
+    }
+
+    /** Maps its namespace and the one that it is colocated with. */
+    public Definition renamed(UnaryOperator<String> rename) {
+        Placement moved = placement.parent().isEmpty()
+                ? placement
+                : new Placement(Bsons.merge(placement.fields(), doc("colocateWith", rename.apply(placement.parent()))));
+        return new Definition(rename.apply(namespace), options, indexes, moved);
+    }
+
     /** Returns the zones of its ranges and of its global indexes. */
     public List<String> zoneNames() {
-        Stream<BsonDocument> ofIndexes =
-                indexes.stream().filter(index -> index.isDocument("global")).map(index -> index.getDocument("global"));
+        Stream<BsonDocument> ofIndexes = Stream.concat(
+                        indexes.stream().map(index -> index.get("global")), placement.globalUniqueIndexes().stream())
+                .filter(BsonDocument.class::isInstance)
+                .map(BsonValue::asDocument);
         return Stream.concat(placement.zones().stream(), ofIndexes)
                 .map(holder -> text(holder, "zone"))
                 .distinct()
@@ -71,7 +93,11 @@ public record Definition(String namespace, BsonDocument options, List<BsonDocume
         return new Definition(
                 namespace,
                 lifted,
-                indexes.stream().map(Definition::withoutExpiry).toList(),
+                indexes.stream()
+                        // MongoDB cannot change the expiry of an index of a time series.
+                        .filter(index -> !isTimeSeries() || !index.containsKey(Indexes.TTL))
+                        .map(Definition::withoutExpiry)
+                        .toList(),
                 placement);
     }
 

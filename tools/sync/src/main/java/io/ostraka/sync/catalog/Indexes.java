@@ -6,7 +6,9 @@ import static io.ostraka.sync.client.Bsons.text;
 
 import io.ostraka.sync.client.Bsons;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -17,19 +19,26 @@ final class Indexes {
     static final String TTL = "expireAfterSeconds";
 
     private static final List<String> FLAGS = List.of("unique", "sparse");
-    private static final List<String> OPTIONS = List.of(
-            "name",
-            "partialFilterExpression",
-            "collation",
-            "weights",
-            "default_language",
-            "language_override",
-            "wildcardProjection",
-            "bits",
-            "min",
-            "max");
+    private static final List<String> OPTIONS =
+            List.of("name", "partialFilterExpression", "collation", "wildcardProjection");
+
+    /** The options that have an effect only on one type of index. */
+    private static final Map<String, List<String>> OPTIONS_BY_TYPE = Map.of(
+            "text", List.of("weights", "default_language", "language_override"), "2d", List.of("bits", "min", "max"));
+
+    /** The newest version of the {@code 2dsphere} keys that both products build. */
+    private static final int SPHERE_VERSION = 3;
 
     private Indexes() {}
+
+    /** Removes the fields that describe how one server stores the index. */
+    static BsonDocument portable(BsonDocument listed) {
+        BsonDocument index = Bsons.without(listed, List.of("v", "ns", "background"));
+        if (Bsons.number(index, "2dsphereIndexVersion") > SPHERE_VERSION) {
+            index.remove("2dsphereIndexVersion");
+        }
+        return index;
+    }
 
     static boolean sameKey(BsonDocument one, BsonDocument other) {
         return Bsons.equivalent(one, other) && List.copyOf(one.keySet()).equals(List.copyOf(other.keySet()));
@@ -40,7 +49,15 @@ final class Indexes {
         return sameKey(wanted.getDocument("key"), actual.getDocument("key"))
                 && (wanted.containsKey(TTL) || !actual.containsKey(TTL))
                 && FLAGS.stream().allMatch(name -> flag(wanted, name) == flag(actual, name))
-                && OPTIONS.stream().allMatch(name -> Bsons.equivalent(wanted.get(name), actual.get(name)));
+                && effectiveOptions(wanted.getDocument("key"))
+                        .allMatch(name -> Bsons.equivalent(wanted.get(name), actual.get(name)));
+    }
+
+    private static Stream<String> effectiveOptions(BsonDocument key) {
+        return Stream.concat(
+                OPTIONS.stream(),
+                key.keySet().stream()
+                        .flatMap(field -> OPTIONS_BY_TYPE.getOrDefault(text(key, field), List.of()).stream()));
     }
 
     /** Returns the {@code collMod} fields that make a compatible index equal. */

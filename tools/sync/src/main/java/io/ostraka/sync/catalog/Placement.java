@@ -7,13 +7,24 @@ import static io.ostraka.sync.client.Bsons.text;
 
 import io.ostraka.sync.client.Bsons;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** How a collection is sharded, in the form of an entry of the lab's plan. An empty document means unsharded. */
 @NullMarked
 public record Placement(BsonDocument fields) {
     public static final Placement UNSHARDED = new Placement(doc());
+
+    /** The field is a boolean, or a document that names a zone. */
+    static final String GLOBAL_UNIQUE = "globalUniqueIndexes";
+
+    /** Returns the value with which unique indexes become global by themselves, if they do. */
+    Optional<BsonValue> globalUniqueIndexes() {
+        return Optional.ofNullable(fields.get(GLOBAL_UNIQUE))
+                .filter(value -> value.isDocument() || flag(fields, GLOBAL_UNIQUE));
+    }
 
     public boolean isSharded() {
         return !key().isEmpty();
@@ -35,7 +46,7 @@ public record Placement(BsonDocument fields) {
 
     public boolean needsOstraka() {
         return !parent().isEmpty()
-                || flag(fields, "globalUniqueIndexes")
+                || globalUniqueIndexes().isPresent()
                 || !documents(fields, "globalIndexes").isEmpty();
     }
 

@@ -12,7 +12,6 @@ import io.ostraka.sync.client.SyncException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -48,9 +47,10 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
             if (!placement.parent().isEmpty()) {
                 command.put("colocateWith", new BsonString(placement.parent()));
             }
-            if (flag(placement.fields(), "globalUniqueIndexes")) {
-                command.put("globalUniqueIndexes", BsonBoolean.TRUE);
-            }
+            placement
+                    .globalUniqueIndexes()
+                    .filter(_ -> target.isOstraka())
+                    .ifPresent(value -> command.put(Placement.GLOBAL_UNIQUE, value));
             guard.run();
             target.admin(command);
         }

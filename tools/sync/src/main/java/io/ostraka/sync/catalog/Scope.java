@@ -2,7 +2,6 @@ package io.ostraka.sync.catalog;
 
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.documents;
-import static io.ostraka.sync.client.Bsons.flag;
 import static io.ostraka.sync.client.Bsons.strings;
 import static io.ostraka.sync.client.Bsons.text;
 
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -46,7 +46,29 @@ public final class Scope {
     }
 
     public boolean includes(String namespace) {
-        return Catalog.isUserNamespace(namespace) && selected.test(namespace);
+        return Catalog.isUserNamespace(namespace)
+                && !namespace.startsWith(Catalog.SCRATCH_DATABASE + ".")
+                && selected.test(namespace);
+    }
+
+    /** Returns a change stream stage that omits the writes to other namespaces, unless all are selected. */
+    public Optional<BsonDocument> eventFilter() {
+        List<BsonDocument> conditions = new ArrayList<>();
+        for (String option : List.of("include", "exclude")) {
+            if (!strings(stored, option).isEmpty()) {
+                BsonDocument matches = doc(
+                        "$regexMatch",
+                        doc(
+                                "input",
+                                doc("$concat", List.of("$ns.db", ".", "$ns.coll")),
+                                "regex",
+                                "(?s)\\A(?:" + regex(strings(stored, option)) + ")\\z"));
+                conditions.add(option.equals("include") ? matches : doc("$not", List.of(matches)));
+            }
+        }
+        BsonDocument isDdl = doc("operationType", doc("$nin", List.of("insert", "update", "replace", "delete")));
+        return Optional.of(doc("$match", doc("$or", List.of(isDdl, doc("$expr", doc("$and", conditions))))))
+                .filter(_ -> !conditions.isEmpty());
     }
 
     /** Whether these command line options are absent or repeat those of a running sync. */
@@ -110,7 +132,7 @@ public final class Scope {
         List<BsonDocument> indexes = new ArrayList<>();
         for (BsonDocument index : source.indexes()) {
             if (ostraka && placement.isSharded()) {
-                boolean global = flag(placement.fields(), "globalUniqueIndexes") && placement.conflictsWith(index);
+                boolean global = placement.globalUniqueIndexes().isPresent() && placement.conflictsWith(index);
                 indexes.add(Bsons.merge(global ? doc("global", true) : doc(), index));
             } else if (!text(index, "name").equals("_id_")) {
                 indexes.add(Bsons.without(index, List.of("global")));
@@ -150,14 +172,15 @@ public final class Scope {
         return indexes;
     }
 
-    /** A pattern without a dot names databases. */
     private static Predicate<String> matcher(List<String> patterns) {
-        return Pattern.compile(
-                        patterns.stream()
-                                .map(pattern -> Pattern.quote(pattern.contains(".") ? pattern : pattern + ".*")
-                                        .replace("*", "\\E.*\\Q"))
-                                .collect(Collectors.joining("|")),
-                        Pattern.DOTALL)
-                .asMatchPredicate();
+        return Pattern.compile(regex(patterns), Pattern.DOTALL).asMatchPredicate();
+    }
+
+    /** A pattern without a dot names databases. */
+    private static String regex(List<String> patterns) {
+        return patterns.stream()
+                .map(pattern -> Pattern.quote(pattern.contains(".") ? pattern : pattern + ".*")
+                        .replace("*", "\\E.*\\Q"))
+                .collect(Collectors.joining("|"));
     }
 }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 /** The privileges of the tool's user on one side. Without a login, the side has no access control. */
 @NullMarked
 public record Access(Endpoint side, boolean loggedIn, List<BsonDocument> privileges) {
+    public static final String READ_ONLY_CUTOVER =
+            "Or stop the application's writes yourself, and cut over with --writes-stopped.";
+
     private static final String CLUSTER = "";
     private static final String BYPASS = "bypassWriteBlockingMode";
 

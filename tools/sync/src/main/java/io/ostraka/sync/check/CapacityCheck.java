@@ -17,12 +17,10 @@ import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks the target's free disk space and the source's oplog window against the size of the data. */
+/** Checks the target's free disk space against the size of the data, and the source's oplog window. */
 @NullMarked
 record CapacityCheck(Sides sides, Findings findings) {
-    /** A cautious rate for the copy, including its index builds. */
-    private static final long COPY_BYTES_PER_SECOND = 5 << 20;
-
+    /** The sync follows while it copies, so the oplog has to outlast only an interruption. */
     private static final long MIN_WINDOW_SECONDS = 3_600;
 
     void run(Collection<Definition> collections) {
@@ -41,11 +39,9 @@ record CapacityCheck(Sides sides, Findings findings) {
             findings.warning("The target reports " + Output.megabytes(free)
                     + " of free disk space. Data, indexes and the oplog can take " + Output.megabytes(2 * bytes) + ".");
         }
-        long seconds = Math.max(MIN_WINDOW_SECONDS, bytes / COPY_BYTES_PER_SECOND);
-        if (!hasHistory(seconds)) {
+        if (!hasHistory(MIN_WINDOW_SECONDS)) {
             findings.warning(
-                    "The source's oplog covers less than " + seconds / 60
-                            + " minutes, or a shard was removed in that time. The oplog must outlast the copy; replSetResizeOplog enlarges it.");
+                    "The source's oplog covers less than an hour, or a shard was removed in that time. The sync cannot resume after a longer interruption; replSetResizeOplog enlarges the oplog.");
         }
     }
 

@@ -4,7 +4,7 @@ import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
 import org.jspecify.annotations.NullMarked;
 
-/** Prints and counts the results of a check. */
+/** Prints and counts the results of a check. Thread-safe. */
 @NullMarked
 public final class Findings {
     private final Output output;
@@ -15,24 +15,24 @@ public final class Findings {
         this.output = output;
     }
 
-    public void error(String message) {
+    public synchronized void error(String message) {
         errors++;
         output.result("error: " + message);
     }
 
-    void warning(String message) {
+    public synchronized void warning(String message) {
         warnings++;
         output.result("warning: " + message);
     }
 
-    public void requireNoErrors() {
+    public synchronized void requireNoErrors() {
         if (errors > 0) {
             throw new SyncException("Nothing was changed, because of the errors above.");
         }
     }
 
     /** Prints the totals, and returns whether there was no error. */
-    public boolean summarize() {
+    public synchronized boolean summarize() {
         output.result("Errors: " + errors + ". Warnings: " + warnings + ".");
         return errors == 0;
     }

@@ -8,6 +8,7 @@ import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Placement;
 import io.ostraka.sync.catalog.Scope;
+import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
@@ -30,7 +31,12 @@ public record Preflight(Sides sides, Findings findings) {
 
         Access source = Access.of(sides.source());
         source.checkReading("source", wanted.keySet(), findings);
-        source.checkCutover(findings::warning);
+        source.checkCutover(problem -> findings.warning(problem + " " + Access.READ_ONLY_CUTOVER));
+        checkVersion("source", sides.source());
+        checkVersion("target", sides.target());
+        OtherWriters.describe(sides.source(), scope)
+                .ifPresent(others -> findings.warning(
+                        "A cutover also blocks writes to " + others + " on the source. " + OtherWriters.REMEDY));
         if (source.loggedIn() && !sides.source().isOstraka()) {
             findings.warning(
                     "MongoDB's write block does not stop users with the 'root' or 'restore' role. The application must not use them.");
@@ -46,8 +52,15 @@ public record Preflight(Sides sides, Findings findings) {
         checkNamespaces(wanted);
         checkPlan(scope, wanted);
         wanted.values().forEach(this::checkCollection);
+        new ShardCatalogCheck(sides, findings).run(wanted.values());
         new CapacityCheck(sides, findings).run(wanted.values());
         return wanted;
+    }
+
+    private void checkVersion(String role, Endpoint side) {
+        if (!side.version().matches("([67]\\.\\d+|8\\.[0-3])\\..*")) {
+            findings.warning("The " + role + " runs MongoDB " + side.version() + ". This release supports 6.0 to 8.3.");
+        }
     }
 
     private void checkNamespaces(Map<String, Definition> wanted) {

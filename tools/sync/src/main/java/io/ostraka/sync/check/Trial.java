@@ -13,7 +13,7 @@ import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Failures;
 import org.jspecify.annotations.NullMarked;
 
-/** Tries definitions on an empty, temporary Ostraka cluster in this process, so that no second list of limits exists. */
+/** An empty, temporary Ostraka cluster in this process, on which the application's commands can do no harm. */
 @NullMarked
 public final class Trial implements AutoCloseable {
     private final EmbeddedCluster cluster;
@@ -25,7 +25,7 @@ public final class Trial implements AutoCloseable {
         this.findings = findings;
         cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1).withPort(port));
         try {
-            endpoint = new Endpoint("trial cluster", MongoClients.create(cluster.connectionString()));
+            endpoint = new Endpoint("trial cluster", _ -> MongoClients.create(cluster.connectionString()));
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
@@ -38,13 +38,11 @@ public final class Trial implements AutoCloseable {
             wanted.zoneNames()
                     .forEach(zone -> endpoint.admin(
                             doc("addShardToZone", text(endpoint.shards().getFirst(), "_id"), "zone", zone)));
-            schema.create(wanted.suspended());
+            schema.create(wanted);
             schema.alter(schema.compare(wanted));
-            schema.compare(wanted)
-                    .describe()
-                    .forEach(difference -> findings.error(wanted.namespace() + " " + difference));
         } catch (MongoException e) {
-            findings.error("Ostraka rejects " + wanted.namespace() + ": " + Failures.describe(e));
+            findings.warning("Commands on " + wanted.namespace() + " are checked without its definition: "
+                    + Failures.describe(e));
         }
     }
 

@@ -5,21 +5,24 @@ import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.check.CommandCheck;
 import io.ostraka.sync.check.Findings;
 import io.ostraka.sync.check.Preflight;
+import io.ostraka.sync.check.TargetTrial;
 import io.ostraka.sync.check.Trial;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.Job;
 import io.ostraka.sync.transfer.Sides;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The options of {@code ostraka sync check}. */
-@Command(name = "ostraka sync check", description = "Reports what would not work. Changes nothing.")
+@Command(
+        name = "ostraka sync check",
+        description = "Reports what would not work. Writes only to a scratch database on the target, which it removes.")
 @NullMarked
 final class CheckCommand extends PairCommand {
     private static final int MAX_TRIAL_PORT = 65_533;
@@ -33,7 +36,8 @@ final class CheckCommand extends PairCommand {
     @Option(
             names = "--trial-port",
             paramLabel = "PORT",
-            description = "The first of three loopback ports for the temporary trial cluster (free ports).")
+            description =
+                    "The first of three loopback ports for the temporary cluster that runs these commands (free ports).")
     int trialPort;
 
     @Option(names = "--allow-writable-target", description = ALLOW_WRITABLE)
@@ -56,24 +60,20 @@ final class CheckCommand extends PairCommand {
         Findings findings = new Findings(sides.output());
         Optional<Job> job = sides.job(scope);
         job.flatMap(Job::endReason).ifPresent(findings::error);
-        Map<String, Definition> wanted =
-                new Preflight(sides, findings).run(job.map(Job::scope).orElse(scope), allowWritable);
-        if (sides.target().isOstraka()) {
+        Collection<Definition> wanted = new Preflight(sides, findings)
+                .run(job.map(Job::scope).orElse(scope), allowWritable)
+                .values();
+        sides.workers().retryStep(() -> new TargetTrial(sides, findings).tryWithDocuments(wanted));
+        if (commands) {
             try (Trial trial = new Trial(trialPort, findings)) {
-                wanted.values().forEach(trial::create);
-                if (commands) {
-                    CommandCheck check = trial.commands();
-                    logs.forEach(check::readLog);
-                    if (profile) {
-                        check.readProfiler(sides.source());
-                    }
-                    check.report(sides.output());
+                wanted.forEach(trial::create);
+                CommandCheck check = trial.commands();
+                logs.forEach(check::readLog);
+                if (profile) {
+                    check.readProfiler(sides.source());
                 }
+                check.report(sides.output());
             }
-        } else {
-            sides.output()
-                    .result(
-                            "Options and indexes are not tried for a MongoDB target. The sync reports those that it rejects.");
         }
         return findings.summarize();
     }

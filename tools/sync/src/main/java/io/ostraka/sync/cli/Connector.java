@@ -5,7 +5,6 @@ import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClients;
-import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.RequestWatchdog;
@@ -25,8 +24,13 @@ final class Connector {
     static Endpoint connect(String role, String argument, Workers workers, Output output) {
         try {
             ClientUri uri = ClientUri.read(argument);
+            RequestWatchdog watchdog = new RequestWatchdog(role, workers, output);
+            MongoClientSettings settings = settings(role, uri, watchdog);
             return new Endpoint(
-                    role, MongoClients.create(settings(role, uri, new RequestWatchdog(role, workers, output))));
+                    role,
+                    application -> MongoClients.create(MongoClientSettings.builder(settings)
+                            .applicationName(application)
+                            .build()));
         } catch (IOException | GeneralSecurityException e) {
             throw new SyncException("Cannot read the URI file or the TLS files of the " + role + ": " + e, e);
         } catch (IllegalArgumentException e) {
@@ -50,7 +54,6 @@ final class Connector {
                 .applyToClusterSettings(cluster -> cluster.addClusterListener(watchdog))
                 .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(watchdog))
                 .addCommandListener(watchdog)
-                .applicationName(WriteBlock.BYPASSING_APPLICATION)
                 .readConcern(ReadConcern.DEFAULT);
         uri.tls()
                 .ifPresent(context ->

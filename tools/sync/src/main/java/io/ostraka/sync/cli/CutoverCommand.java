@@ -37,7 +37,7 @@ final class CutoverCommand extends PairCommand {
 
     @Option(
             names = "--writes-stopped",
-            description = "Confirm that the writes which a sharded MongoDB cannot block have been stopped.")
+            description = "Confirm that the application's writes have stopped. The source then needs only read access.")
     boolean writesStopped;
 
     @Override

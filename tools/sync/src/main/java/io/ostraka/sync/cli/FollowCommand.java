@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
             "  ostraka sync check     Report what would not work",
             "  ostraka sync verify    Compare both sides",
             "  ostraka sync cutover   Move writes to the target",
+            "  ostraka sync finish    Open the target of a decided cutover without its source",
             "  ostraka sync abort     Forget a sync and unblock its target"
         })
 @NullMarked

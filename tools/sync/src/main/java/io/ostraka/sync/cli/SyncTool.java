@@ -58,6 +58,7 @@ public final class SyncTool {
             case "check" -> new CheckCommand();
             case "verify" -> new VerifyCommand();
             case "cutover" -> new CutoverCommand();
+            case "finish" -> new FinishCommand();
             case "abort" -> new AbortCommand();
             default -> new FollowCommand();
         };

@@ -1,5 +1,6 @@
 package io.ostraka.sync.client;
 
+import io.ostraka.core.bson.RawDocument;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +74,19 @@ public final class Bsons {
 
     public static RawBsonDocument encode(BsonDocument document) {
         return new RawBsonDocument(document, new BsonDocumentCodec());
+    }
+
+    /** Returns a view of the same bytes for the server's parser, which can copy a field without decoding it. */
+    static RawDocument raw(RawBsonDocument document) {
+        return RawDocument.at(document.getBackingArray(), document.getByteOffset());
+    }
+
+    /** Returns whether decoding keeps the bytes. It changes invalid UTF-8 and repeated field names. */
+    public static boolean survivesDecoding(RawBsonDocument document) {
+        return encode(document.decode(new BsonDocumentCodec()))
+                .getByteBuffer()
+                .asNIO()
+                .equals(document.getByteBuffer().asNIO());
     }
 
     /** Whether two definitions are equal apart from field order and numeric types. */

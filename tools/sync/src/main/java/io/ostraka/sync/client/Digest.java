@@ -3,10 +3,6 @@ package io.ostraka.sync.client;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.TreeMap;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,23 +22,7 @@ public record Digest(long count, long high, long low) {
         }
     }
 
-    /** Ignores field order, which time series do not keep. */
-    public static Digest unordered(RawBsonDocument document) {
-        return of(Bsons.encode(sorted(document).asDocument()));
-    }
-
     public Digest plus(Digest other) {
         return new Digest(count + other.count, high + other.high, low + other.low);
-    }
-
-    private static BsonValue sorted(BsonValue value) {
-        if (value instanceof BsonDocument document) {
-            BsonDocument copy = new BsonDocument();
-            new TreeMap<>(document).forEach((name, field) -> copy.put(name, sorted(field)));
-            return copy;
-        }
-        return value instanceof BsonArray array
-                ? new BsonArray(array.stream().map(Digest::sorted).toList())
-                : value;
     }
 }

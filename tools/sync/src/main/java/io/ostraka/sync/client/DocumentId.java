@@ -1,36 +1,39 @@
 package io.ostraka.sync.client;
 
-import static io.ostraka.sync.client.Bsons.doc;
-
-import java.nio.ByteBuffer;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.bson.BsonBinary;
-import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** An {@code _id}, compared by its bytes. */
+/** An {@code _id}, as the bytes of a document with only that field. It is never decoded, which could change it. */
 @NullMarked
 public record DocumentId(BsonBinary encoded) {
     private static final int MAX_GROUP_SIZE = 1_000;
     private static final int MAX_GROUP_BYTES = 1 << 20;
 
-    public static DocumentId of(BsonDocument document) {
-        ByteBuffer buffer = Bsons.encode(doc("_id", document.get("_id", BsonNull.VALUE)))
-                .getByteBuffer()
-                .asNIO();
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return new DocumentId(new BsonBinary(bytes));
+    public static DocumentId of(RawBsonDocument document) {
+        RawCursor id = Bsons.raw(document).find("_id");
+        RawBuilder key = id == null ? new RawBuilder().put("_id", BsonNull.VALUE) : new RawBuilder().element(id);
+        return new DocumentId(new BsonBinary(key.build().toByteArray()));
     }
 
-    public static BsonDocument filter(Collection<DocumentId> ids) {
-        return doc(
-                "_id",
-                doc("$in", ids.stream().map(id -> id.toDocument().get("_id")).toList()));
+    public static RawBsonDocument filter(Collection<DocumentId> ids) {
+        RawBuilder filter = new RawBuilder().openDocument("_id").openArray("$in");
+        int index = 0;
+        for (DocumentId id : ids) {
+            filter.value(
+                    Integer.toString(index++),
+                    Objects.requireNonNull(RawDocument.of(id.encoded.getData()).find("_id")));
+        }
+        return new RawBsonDocument(filter.close().close().build().toByteArray());
     }
 
     /** Splits the values, in order, into groups that each fit one {@link #filter}. */
@@ -48,7 +51,7 @@ public record DocumentId(BsonBinary encoded) {
         return groups;
     }
 
-    public BsonDocument toDocument() {
+    public RawBsonDocument toDocument() {
         return new RawBsonDocument(encoded.getData());
     }
 
@@ -58,6 +61,9 @@ public record DocumentId(BsonBinary encoded) {
 
     @Override
     public String toString() {
-        return toDocument().toJson();
+        return toDocument().toJson()
+                + (Bsons.survivesDecoding(toDocument())
+                        ? ""
+                        : " (BSON " + HexFormat.of().formatHex(encoded.getData()) + ")");
     }
 }

@@ -4,6 +4,7 @@ import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.documents;
 import static io.ostraka.sync.client.Bsons.text;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoNamespace;
 import com.mongodb.ReadConcern;
@@ -13,12 +14,14 @@ import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
+import io.ostraka.command.dispatch.WriteBlock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -30,17 +33,29 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Endpoint implements AutoCloseable {
     private static final int BATCH_SIZE = 4_000;
-    private static final int MIN_WIRE_VERSION = 25;
 
+    /** MongoDB 6.0, which added write blocks and the change events of DDL operations. */
+    private static final int MIN_WIRE_VERSION = 17;
+
+    private static final int UNKNOWN_FIELD = 40415;
+
+    private final Function<String, MongoClient> connect;
     private final MongoClient client;
+    private final String version;
+    private final boolean keepsEmptyTimestamps;
     private final boolean sharded;
     private final boolean ostraka;
     private final String identity;
     private final AtomicLong readAfter = new AtomicLong();
 
-    /** Takes ownership of the client. {@code role} names the side in errors. */
-    public Endpoint(String role, MongoClient client) {
-        this.client = client;
+    /** {@code role} names the side in errors. {@code connect} opens a client with the given application name. */
+    public Endpoint(String role, Function<String, MongoClient> connect) {
+        this(role, connect, WriteBlock.BYPASSING_APPLICATION);
+    }
+
+    private Endpoint(String role, Function<String, MongoClient> connect, String application) {
+        this.connect = connect;
+        client = connect.apply(application);
         try {
             BsonDocument hello = admin(doc("hello", 1));
             sharded = text(hello, "msg").equals("isdbgrid");
@@ -51,8 +66,10 @@ public final class Endpoint implements AutoCloseable {
             ostraka = build.containsKey("ostraka");
             if (Bsons.number(hello, "maxWireVersion") < MIN_WIRE_VERSION
                     || text(build.getDocument("ostraka", doc()), "version").matches("0\\.[12]\\..*")) {
-                throw new SyncException("it is older than MongoDB 8.0 or Ostraka 0.3. Upgrade it first.");
+                throw new SyncException("it is older than MongoDB 6.0 or Ostraka 0.3. Upgrade it first.");
             }
+            version = text(build, "version");
+            keepsEmptyTimestamps = !version.matches("[67]\\..*") || acceptsEmptyTimestampOption();
             identity = (sharded
                             ? list("config.version", doc()).getFirst().getObjectId("clusterId")
                             : admin(doc("replSetGetConfig", 1))
@@ -69,6 +86,33 @@ public final class Endpoint implements AutoCloseable {
                     : "";
             throw new SyncException("Cannot use the " + role + ": " + Failures.describe(e) + remedy, e);
         }
+    }
+
+    /** Sends an insert without documents, which fails in any case. */
+    private boolean acceptsEmptyTimestampOption() {
+        try {
+            admin(doc("insert", "ostraka_sync", "documents", List.of(), "bypassEmptyTsReplacement", true));
+            return true;
+        } catch (MongoCommandException e) {
+            return e.getCode() != UNKNOWN_FIELD;
+        }
+    }
+
+    /** Connects as an ordinary application. Ostraka accepts the writes of a sync only while it is blocked. */
+    public Endpoint openAsApplication() {
+        return new Endpoint("target", connect, "ostraka check");
+    }
+
+    /** Returns the MongoDB version that the server reports. */
+    public String version() {
+        return version;
+    }
+
+    /** Returns the options with which an insert or update stores a document unchanged. */
+    public BsonDocument verbatimOptions() {
+        return keepsEmptyTimestamps
+                ? doc("bypassDocumentValidation", true, "bypassEmptyTsReplacement", true)
+                : doc("bypassDocumentValidation", true);
     }
 
     public MongoClient client() {
@@ -166,16 +210,11 @@ public final class Endpoint implements AutoCloseable {
         return scan(namespace, find -> find.filter(DocumentId.filter(ids)));
     }
 
-    public Map<DocumentId, Digest> digests(String namespace, Collection<DocumentId> ids) {
+    /** Hashes the documents that a lookup finds. {@code idOf} reads their keys. */
+    public Map<DocumentId, Digest> digests(
+            String namespace, Collection<DocumentId> ids, Function<RawBsonDocument, DocumentId> idOf) {
         try (Stream<RawBsonDocument> found = fetch(namespace, ids)) {
-            return found.collect(Collectors.toMap(DocumentId::of, Digest::of, Digest::plus));
-        }
-    }
-
-    /** Hashes a whole collection regardless of the order of documents and fields. */
-    public Digest unorderedDigest(String namespace) {
-        try (Stream<RawBsonDocument> found = scan(namespace, _ -> {})) {
-            return found.map(Digest::unordered).reduce(Digest.EMPTY, Digest::plus);
+            return found.collect(Collectors.toMap(idOf, Digest::of, Digest::plus));
         }
     }
 

@@ -7,8 +7,10 @@ import com.mongodb.MongoConnectionPoolClearedException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoInterruptedException;
 import com.mongodb.MongoSecurityException;
+import com.mongodb.MongoServerException;
 import com.mongodb.MongoSocketException;
 import com.mongodb.MongoTimeoutException;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -72,6 +74,19 @@ public final class Failures {
     /** Whether a write error is caused by the document rather than by the state of the server. */
     public static boolean concernsDocument(int code) {
         return !isTransient(code) && code != UNAUTHORIZED && code != WRITES_BLOCKED && code != OUT_OF_DISK_SPACE;
+    }
+
+    /** Runs a request and returns the reason if the server rejects it. A transient error is thrown. */
+    public static Optional<String> rejection(Runnable request) {
+        try {
+            request.run();
+            return Optional.empty();
+        } catch (MongoServerException e) {
+            if (isTransient(e)) {
+                throw e;
+            }
+            return Optional.of(describe(e));
+        }
     }
 
     /** Converts a write error or a write concern error. */

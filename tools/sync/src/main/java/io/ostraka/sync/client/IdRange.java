@@ -30,17 +30,21 @@ public record IdRange(BsonDocument min, BsonDocument max) {
         if (ranges == 1) {
             return List.of();
         }
-        List<BsonDocument> sample = side.collection(namespace)
-                .aggregate(List.of(
-                        doc("$sample", doc("size", ranges * SAMPLES_PER_RANGE)),
-                        doc("$group", doc("_id", "$_id")),
-                        doc("$match", doc("$expr", doc("$lt", List.of(doc("$bsonSize", "$$ROOT"), MAX_BOUND_BYTES)))),
-                        doc("$sort", doc("_id", 1))))
+        List<RawBsonDocument> sample = side.collection(namespace)
+                .aggregate(
+                        List.of(
+                                doc("$sample", doc("size", ranges * SAMPLES_PER_RANGE)),
+                                doc("$group", doc("_id", "$_id")),
+                                doc(
+                                        "$match",
+                                        doc("$expr", doc("$lt", List.of(doc("$bsonSize", "$$ROOT"), MAX_BOUND_BYTES)))),
+                                doc("$sort", doc("_id", 1))),
+                        RawBsonDocument.class)
                 .allowDiskUse(true)
                 .into(new ArrayList<>());
         return IntStream.range(1, sample.size())
                 .filter(i -> i % SAMPLES_PER_RANGE == 0)
-                .mapToObj(sample::get)
+                .<BsonDocument>mapToObj(sample::get)
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Prints results to standard output, and warnings and progress to standard error. Thread-safe. */
@@ -27,6 +28,13 @@ public final class Output {
 
     public static String secondsSince(long nanos) {
         return String.format(Locale.ROOT, "%.1f s", (Clock.SYSTEM.nanos() - nanos) / 1e9);
+    }
+
+    /** Returns a command for mongosh. */
+    public static String shellCommand(String database, BsonDocument command) {
+        String name = Bsons.doc("", database).toJson();
+        return "db.getSiblingDB(" + name.substring(name.indexOf(':') + 2, name.length() - 1) + ").runCommand("
+                + command.toJson() + ")";
     }
 
     public synchronized void result(String line) {

@@ -73,6 +73,10 @@ public final class Workers {
         }
     }
 
+    public int threads() {
+        return threads;
+    }
+
     /** Runs urgent work, which fails if a write waits this long for a silent server. */
     public void withSilentWriteTimeout(Duration timeout, Runnable work) {
         silentWriteTimeout = timeout;

@@ -2,13 +2,14 @@ package io.ostraka.sync.run;
 
 import io.ostraka.core.time.Clock;
 import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.SchemaWriter;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.Job;
 import io.ostraka.sync.state.Lease;
+import io.ostraka.sync.state.Limit;
 import io.ostraka.sync.state.Position;
 import io.ostraka.sync.state.RetryQueue;
-import io.ostraka.sync.transfer.Copier;
 import io.ostraka.sync.transfer.Follower;
 import io.ostraka.sync.transfer.Sides;
 import io.ostraka.sync.verify.CatchUp;
@@ -42,14 +43,20 @@ final class Drain implements AutoCloseable {
         follower = new Follower(sides, job, lease, this::check);
     }
 
-    /** Verifies the ranges that no earlier verification covered, and reduces the lag. */
-    void prepare() {
+    /** Verifies the ranges that no earlier verification covered, and reduces the lag unless the writes have stopped. */
+    void prepare(boolean writesStopped) {
         catchUp();
         Verifier verifier = new Verifier(sides, scope, () -> Optional.of(catchUp()), false);
         verifier.compareDocuments(scope.wanted(sides.source(), sides.target()).values());
         requireEqual(verifier);
         sides.output().result("Verified " + verifier.compared() + " documents that no earlier verification covered.");
         follower.expedite();
+        if (writesStopped) {
+            do {
+                follower.step();
+            } while (!follower.isSettled());
+            return;
+        }
         long acceptableNanos = ACCEPTABLE_LAG.toNanos() + ROUND_TRIPS_PER_ROUND * pingBothSidesNanos();
         for (int round = 0; round < MAX_CATCH_UP_ROUNDS; round++) {
             long start = Clock.SYSTEM.nanos();
@@ -60,9 +67,8 @@ final class Drain implements AutoCloseable {
         }
     }
 
-    /** Returns only if the target equals the blocked source. */
-    void finish(SourceBlock block) {
-        block.awaitWriters(sides.workers(), sides.output(), this::check);
+    /** Returns only if the target equals the source, whose writes must have ended. Stores the limits to restore. */
+    void finish(boolean blocked) {
         BsonTimestamp end = SourceBlock.barrier(sides.source());
         Map<String, Definition> wanted = scope.wanted(sides.source(), sides.target());
         Runnable step = () -> follower.step()
@@ -74,28 +80,35 @@ final class Drain implements AutoCloseable {
                 .ifPresent(namespace -> {
                     throw new SyncException(
                             namespace
-                                    + " was written after the source was blocked. Stop the clients that bypass the block, such as MongoDB users with the 'root' or 'restore' role, and writes without the shard key on a sharded MongoDB.");
+                                    + (blocked
+                                            ? " was written after the source was blocked. Stop the clients that bypass the block, such as MongoDB users with the 'root' or 'restore' role, and writes without the shard key on a sharded MongoDB."
+                                            : " was written during the cutover. Stop all clients that write to the source, and repeat it."));
                 });
-        while (!follower.position().isAfter(end)) {
-            step.run();
-        }
+        follow(end, step);
         follower.expedite();
-        step.run();
-        sides.workers()
-                .forEach(
-                        wanted.values().stream()
-                                .filter(Definition::isCopiedAtCutover)
-                                .toList(),
-                        new Copier(sides, this::check)::copyAtCutover);
+        follow(end, step);
+        List<Definition> unfollowed =
+                wanted.values().stream().filter(Definition::isCopiedAtCutover).toList();
         Verifier verifier = new Verifier(sides, scope, CatchUp.NONE, false);
+        sides.workers().forEach(unfollowed, new CutoverCopier(sides, verifier, this::check)::copy);
         verifier.compareDefinitions(true);
         verifier.compareDocuments(wanted.values());
         requireEqual(verifier);
-        BsonTimestamp last = SourceBlock.barrier(sides.source());
-        while (!follower.position().isAfter(last)) {
-            step.run();
-        }
+        follow(SourceBlock.barrier(sides.source()), step);
         requireEmptyQueue();
+        // These can expire before the decision, because another cutover would copy them again.
+        SchemaWriter schema = new SchemaWriter(sides.target(), this::check);
+        sides.workers().forEach(unfollowed, each -> schema.alter(schema.compare(each)));
+        List<Limit> limits = Limit.missing(sides.target(), sides.workers(), wanted.values());
+        check();
+        sides.store().saveLimits(limits);
+    }
+
+    /** Runs at least one step. */
+    private void follow(BsonTimestamp time, Runnable step) {
+        do {
+            step.run();
+        } while (!follower.isSettled() || !follower.position().isAfter(time));
     }
 
     /** Makes a running {@link #finish} fail before its next write. */
@@ -111,14 +124,11 @@ final class Drain implements AutoCloseable {
     }
 
     private Position catchUp() {
-        BsonTimestamp now = SourceBlock.barrier(sides.source());
-        while (!follower.position().isAfter(now)) {
-            follower.step();
-        }
+        follow(SourceBlock.barrier(sides.source()), follower::step);
         return follower.position();
     }
 
-    private void check() {
+    void check() {
         if (canceled) {
             throw new SyncException("The cutover was canceled.");
         }

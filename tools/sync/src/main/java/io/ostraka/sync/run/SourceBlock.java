@@ -6,6 +6,7 @@ import static io.ostraka.sync.client.Bsons.documents;
 import com.mongodb.MongoTimeoutException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.RequestWatchdog;
 import io.ostraka.sync.client.Workers;
@@ -67,14 +68,22 @@ record SourceBlock(Endpoint source, String owner) {
         }
     }
 
-    /** Returns a time after all finished writes, and makes every shard's change stream pass it. */
+    /**
+     * Returns a time after all finished writes, and makes every shard's change stream pass it. Without write access, the
+     * streams pass it with the source's own periodic writes.
+     */
     static BsonTimestamp barrier(Endpoint side) {
         BsonDocument note = doc("appendOplogNote", 1, "data", doc("msg", "ostraka sync"));
-        side.admin(note);
+        if (Failures.rejection(() -> side.admin(note)).isPresent()) {
+            // A router learns the time of every shard from this command.
+            side.admin(doc("listDatabases", 1));
+            return side.now();
+        }
         BsonTimestamp time = side.now();
         side.admin(note);
         // This write advances the config servers, which a cluster's stream also reads.
-        RequestWatchdog.runHarmless(() -> new StateStore(side).setNote("barrier", Long.toString(time.getValue())));
+        var _ = Failures.rejection(() -> RequestWatchdog.runHarmless(
+                () -> new StateStore(side).setNote("barrier", Long.toString(time.getValue()))));
         return time;
     }
 

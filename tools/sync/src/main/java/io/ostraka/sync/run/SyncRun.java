@@ -1,10 +1,13 @@
 package io.ostraka.sync.run;
 
 import io.ostraka.sync.catalog.Catalog;
+import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.check.Access;
 import io.ostraka.sync.check.Findings;
+import io.ostraka.sync.check.OtherWriters;
 import io.ostraka.sync.check.Preflight;
+import io.ostraka.sync.check.TargetTrial;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
@@ -16,6 +19,7 @@ import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
 import io.ostraka.sync.transfer.Follower;
 import io.ostraka.sync.transfer.Sides;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,7 +34,9 @@ public record SyncRun(Sides sides) {
             return;
         }
         Findings findings = new Findings(sides.output());
-        new Preflight(sides, findings).run(given, allowWritable);
+        Map<String, Definition> wanted = new Preflight(sides, findings).run(given, allowWritable);
+        findings.requireNoErrors();
+        new TargetTrial(sides, findings).tryDefinitions(wanted.values());
         findings.requireNoErrors();
         Scope scope =
                 given.besides(Catalog.read(sides.target(), given::includes).keySet());
@@ -76,7 +82,7 @@ public record SyncRun(Sides sides) {
         try (Follower follower = new Follower(sides, job, lease, lease::check)) {
             do {
                 sides.workers().retryStep(follower::step);
-            } while (follower.position().token().isEmpty());
+            } while (!follower.isSettled());
             sides.output().result("Following the source's changes.");
             while (true) {
                 sides.workers().retryStep(follower::step);
@@ -107,6 +113,11 @@ public record SyncRun(Sides sides) {
     /** Forgets the target's sync without the source, which may be gone. The copied data stays. */
     public static void abort(Endpoint target, Workers workers, Output output) {
         StateStore store = new StateStore(target);
+        if (workers.retry(store::job).isEmpty()) {
+            throw new SyncException(
+                    "This deployment is not the target of a sync. If it is a former source that a cutover has blocked, "
+                            + OtherWriters.UNBLOCK_COMMAND + " reopens it.");
+        }
         try (Lease lease =
                 Lease.acquire(store, workers, false).orElseThrow(() -> new SyncException(BUSY + " Stop it first."))) {
             Phase phase = store.requireJob().phase();
@@ -116,7 +127,8 @@ public record SyncRun(Sides sides) {
                 output.result(
                         "The target accepts writes. Its copied collections are incomplete and have no TTL or capped limits; drop them.");
             } else if (phase != Phase.DONE) {
-                throw new SyncException("A cutover is unfinished. Repeat 'ostraka sync cutover'.");
+                throw new SyncException("A cutover is unfinished. Repeat 'ostraka sync cutover'."
+                        + (phase.isDecided() ? " " + Cutover.WITHOUT_SOURCE : ""));
             }
             store.clear(lease::check);
             output.result("Removed the sync's state.");

@@ -30,7 +30,7 @@ public record VerifyRun(Sides sides, boolean repair) {
         if (repair && !following) {
             throw new SyncException("--repair needs a sync that has not been cut over.");
         }
-        if (following && job.orElseThrow().position().token().isEmpty()) {
+        if (following && job.orElseThrow().completePosition().isEmpty()) {
             throw new SyncException("The copy has not finished. Verify when the sync is following.");
         }
         boolean late = !sides.source().isOstraka()

@@ -57,6 +57,13 @@ public record Job(BsonDocument stored) {
                 : new Position(stored.getTimestamp("start"), Optional.empty());
     }
 
+    /** Returns the last position at which no copy or index build was unfinished. Release 0.3.0 stored no others. */
+    public Optional<Position> completePosition() {
+        return stored.get("complete", stored.get("token")) instanceof BsonDocument token
+                ? Optional.of(Position.of(token))
+                : Optional.empty();
+    }
+
     public boolean blocksTarget() {
         return flag(stored, "blocksTarget");
     }

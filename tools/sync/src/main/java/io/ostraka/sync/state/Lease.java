@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -112,8 +114,13 @@ public final class Lease implements AutoCloseable {
         return Clock.SYSTEM.nanos() - renewedNanos > EXPIRY.minus(MARGIN).toNanos();
     }
 
-    public void checkpoint(Position position) {
-        position.token().ifPresent(token -> update(doc("token", token)));
+    /** Stores the position to resume from, and the one that {@link Job#completePosition} returns. */
+    public void checkpoint(Position position, Optional<Position> complete) {
+        update(doc(
+                "token",
+                position.token().orElseThrow(),
+                "complete",
+                complete.<BsonValue>flatMap(Position::token).orElse(BsonNull.VALUE)));
     }
 
     public void enter(Phase phase) {

@@ -3,16 +3,19 @@ package io.ostraka.sync.state;
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.documents;
 
+import com.mongodb.ReadConcern;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.IdRange;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Records which ranges of each collection a copy or a verification has finished. */
@@ -24,7 +27,7 @@ public record RangeLog(Endpoint target, String collection) {
     /** Returns the unfinished ranges. A collection is split when its generation is first seen. */
     public List<Task> remaining(Endpoint source, String namespace, String generation, boolean split) {
         BsonDocument key = doc("_id", namespace, "generation", generation);
-        BsonDocument entry = target.list(collection, key).stream().findFirst().orElseGet(() -> {
+        BsonDocument entry = find(key).orElseGet(() -> {
             long bytes = source.dataBytes(namespace);
             BsonDocument fresh = Bsons.merge(
                     key,
@@ -43,19 +46,23 @@ public record RangeLog(Endpoint target, String collection) {
                     doc(
                             "updates",
                             List.of(doc("q", doc("_id", namespace), "u", doc("$setOnInsert", fresh), "upsert", true))));
-            return target.list(collection, key).stream().findFirst().orElse(fresh);
+            return find(key).orElse(fresh);
         });
         List<BsonDocument> bounds = documents(entry, "bounds");
         Set<BsonValue> done = new HashSet<>(entry.getArray("done"));
+        long bytes = Bsons.number(entry, "bytes") / (bounds.size() + 1);
         return IntStream.rangeClosed(0, bounds.size())
                 .filter(i -> !done.contains(new BsonInt32(i)))
-                .mapToObj(i -> new Task(
-                        namespace,
-                        generation,
-                        i,
-                        IdRange.of(bounds, i),
-                        Bsons.number(entry, "bytes") / (bounds.size() + 1)))
+                .mapToObj(i -> new Task(namespace, generation, i, IdRange.of(bounds, i), bytes))
                 .toList();
+    }
+
+    /** Keeps the bytes of the bounds. */
+    private Optional<BsonDocument> find(BsonDocument key) {
+        return Optional.ofNullable(target.collection(collection)
+                .withReadConcern(ReadConcern.MAJORITY)
+                .find(key, RawBsonDocument.class)
+                .first());
     }
 
     public void finish(Task task) {

@@ -1,6 +1,7 @@
 package io.ostraka.sync.state;
 
 import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.documents;
 import static io.ostraka.sync.client.Bsons.text;
 
 import com.mongodb.MongoWriteException;
@@ -9,6 +10,7 @@ import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.SyncException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -114,6 +116,24 @@ public record StateStore(Endpoint side) {
 
     public void endVerification() {
         setNote("verifying", "");
+    }
+
+    /** Stores what a cutover must restore after its decision. */
+    public void saveLimits(List<Limit> limits) {
+        List<BsonDocument> stored = limits.stream()
+                .map(limit -> doc("namespace", limit.namespace(), "change", limit.change()))
+                .toList();
+        side.collection(PREFIX)
+                .replaceOne(doc("_id", "limits"), doc("limits", stored), new ReplaceOptions().upsert(true));
+    }
+
+    /** Returns empty if release 0.3.0 decided the cutover. */
+    public Optional<List<Limit>> limits() {
+        return side.list(PREFIX, doc("_id", "limits")).stream()
+                .findFirst()
+                .map(stored -> documents(stored, "limits").stream()
+                        .map(limit -> new Limit(text(limit, "namespace"), limit.getDocument("change")))
+                        .toList());
     }
 
     /** Returns a named value, or the empty string. */

@@ -1,7 +1,5 @@
 package io.ostraka.sync.transfer;
 
-import static io.ostraka.sync.client.Bsons.doc;
-
 import com.mongodb.client.ChangeStreamIterable;
 import com.mongodb.client.MongoChangeStreamCursor;
 import io.ostraka.core.time.Clock;
@@ -9,8 +7,8 @@ import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.state.Position;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -31,27 +29,17 @@ public final class ChangeFeed implements AutoCloseable {
     private final Endpoint source;
     private final Scope scope;
     private Position position;
+    private boolean backlog;
 
     public ChangeFeed(Endpoint source, Scope scope, Position start) {
         this.source = source;
         this.scope = scope;
         position = start;
+        BsonDocument keys = BsonDocument.parse(
+                "{$project: {operationType: 1, clusterTime: 1, ns: 1, to: 1, documentKey: 1, 'lsid.txnUUID': 1}}");
         ChangeStreamIterable<Document> stream = source.client()
-                .watch(List.of(doc(
-                        "$project",
-                        doc(
-                                "operationType",
-                                1,
-                                "clusterTime",
-                                1,
-                                "ns",
-                                1,
-                                "to",
-                                1,
-                                "documentKey",
-                                1,
-                                "lsid.txnUUID",
-                                1))))
+                .watch(Stream.concat(scope.eventFilter().stream(), Stream.of(keys))
+                        .toList())
                 .showExpandedEvents(true)
                 .batchSize(BATCH_SIZE)
                 .maxAwaitTime(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -69,12 +57,13 @@ public final class ChangeFeed implements AutoCloseable {
         Duration limit = MAX_WAIT;
         while (!changes.isFull() && (cursor.available() > 0 || Clock.SYSTEM.nanos() - start < limit.toNanos())) {
             RawBsonDocument event = cursor.tryNext();
+            backlog = event != null && event.getTimestamp("clusterTime").compareTo(now) < 0;
             if (event == null) {
                 break;
             }
             changes.add(event, scope);
             if (cursor.available() == 0) {
-                limit = event.getTimestamp("clusterTime").compareTo(now) < 0 ? MAX_BACKLOG_WAIT : MAX_WAIT;
+                limit = backlog ? MAX_BACKLOG_WAIT : MAX_WAIT;
             }
         }
         BsonDocument token = cursor.getResumeToken();
@@ -82,6 +71,11 @@ public final class ChangeFeed implements AutoCloseable {
             position = Position.of(token);
         }
         return changes;
+    }
+
+    /** Returns whether the last batch ended before the time at which it was requested. */
+    boolean hasBacklog() {
+        return backlog;
     }
 
     /** Returns the position after the last batch. */

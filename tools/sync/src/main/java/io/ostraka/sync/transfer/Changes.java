@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
-import org.bson.codecs.BsonDocumentCodec;
 import org.jspecify.annotations.NullMarked;
 
 /** The documents and namespaces that a batch of change events touched. Not thread-safe. */
@@ -39,9 +38,8 @@ public final class Changes {
     private long bytes;
     private int count;
 
-    void add(RawBsonDocument raw, Scope scope) {
-        bytes += raw.getByteBuffer().remaining();
-        BsonDocument event = raw.decode(new BsonDocumentCodec());
+    void add(RawBsonDocument event, Scope scope) {
+        bytes += event.getByteLength();
         String type = text(event, "operationType");
         BsonTimestamp time = event.getTimestamp("clusterTime");
         for (String field : List.of("ns", "to")) {
@@ -56,13 +54,13 @@ public final class Changes {
         }
     }
 
-    private void add(String type, String namespace, BsonTimestamp time, BsonDocument event) {
+    private void add(String type, String namespace, BsonTimestamp time, RawBsonDocument event) {
         count++;
         (type.equals("delete") ? lastDelete : lastWrite).put(namespace, time);
         switch (type) {
             case "insert", "update", "replace", "delete" -> {
                 LinkedHashMap<DocumentId, Boolean> ids = touched.computeIfAbsent(namespace, _ -> new LinkedHashMap<>());
-                DocumentId id = DocumentId.of(event.getDocument("documentKey"));
+                DocumentId id = DocumentId.of((RawBsonDocument) event.getDocument("documentKey"));
                 if (event.get("lsid") instanceof BsonDocument session && session.containsKey("txnUUID")) {
                     internalTransaction = Optional.of(namespace);
                 }

@@ -3,112 +3,179 @@ package io.ostraka.sync.transfer;
 import static io.ostraka.sync.client.Bsons.doc;
 
 import com.mongodb.MongoException;
+import io.ostraka.core.time.Clock;
 import io.ostraka.sync.catalog.Definition;
-import io.ostraka.sync.catalog.SchemaWriter;
-import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.IdRange;
-import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.CollectionState;
 import io.ostraka.sync.state.RangeLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Copies collections. The copy is no snapshot: the change stream names whatever changes meanwhile. */
+/**
+ * Copies collections in slices, between which the follower applies changes. The copy is no snapshot: the change stream
+ * names whatever changes meanwhile. No cursor outlives its slice, so a stale document cannot overwrite an applied change.
+ * Not thread-safe.
+ */
 @NullMarked
-public record Copier(Sides sides, Runnable guard) {
-    /** Copies the unfinished ranges in parallel. */
-    void copy(List<CollectionState> collections, Map<String, Definition> wanted) {
-        RangeLog log = sides.store().copied();
-        List<RangeLog.Task> tasks = new ArrayList<>();
-        for (CollectionState state : collections) {
-            Definition collection = Objects.requireNonNull(wanted.get(state.namespace()));
-            if (collection.isFollowed()) {
-                tasks.addAll(
-                        log.remaining(sides.source(), state.namespace(), state.generation(), !collection.isCapped()));
-            }
+final class Copier {
+    private static final Duration SLICE = Duration.ofSeconds(10);
+
+    /** Lets a range advance even if its first batch takes the whole slice to arrive. */
+    private static final int MIN_BYTES_PER_SLICE = 1 << 20;
+
+    /** A range, and the part of it that has not been copied. */
+    private record Work(Definition collection, RangeLog.Task task, IdRange rest) {}
+
+    private final Sides sides;
+    private final Runnable guard;
+    private final List<Work> pending = new ArrayList<>();
+
+    /** The number of pending ranges of each scheduled collection. */
+    private final Map<String, Integer> scheduled = new HashMap<>();
+
+    /** The collections that the next summary covers. */
+    private final Set<String> reported = new HashSet<>();
+
+    private @Nullable Progress progress;
+
+    Copier(Sides sides, Runnable guard) {
+        this.sides = sides;
+        this.guard = guard;
+    }
+
+    /** Adds the unfinished ranges of a collection, unless it is already scheduled. */
+    void schedule(CollectionState state, Definition collection) {
+        if (scheduled.containsKey(state.namespace())) {
+            return;
         }
-        // Adjacent ranges are usually on one shard.
-        tasks.sort(Comparator.comparingInt(task -> Integer.reverse(task.index())));
-        Progress progress = new Progress("Copying", tasks, sides.output());
-        sides.workers().forEach(tasks, task -> {
-            Definition collection = Objects.requireNonNull(wanted.get(task.namespace()));
-            if (collection.isCapped()) {
-                copyCapped(collection, progress);
-            } else {
-                copyRange(collection, task.range(), progress);
+        List<RangeLog.Task> tasks = collection.isFollowed()
+                ? sides.store()
+                        .copied()
+                        .remaining(sides.source(), state.namespace(), state.generation(), !collection.isCapped())
+                : List.of();
+        tasks.forEach(task -> pending.add(new Work(collection, task, task.range())));
+        scheduled.put(state.namespace(), tasks.size());
+        reported.add(state.namespace());
+        if (progress != null) {
+            progress.expect(tasks);
+        }
+    }
+
+    void cancel(String namespace) {
+        if (scheduled.remove(namespace) != null) {
+            pending.removeIf(work -> work.task().namespace().equals(namespace));
+            reported.remove(namespace);
+        }
+    }
+
+    boolean isCopying(String namespace) {
+        return scheduled.getOrDefault(namespace, 0) > 0;
+    }
+
+    boolean isIdle() {
+        return pending.isEmpty();
+    }
+
+    /** Copies pending ranges in parallel for about ten seconds. A capped collection is always copied whole. */
+    void copySlice() {
+        if (!pending.isEmpty()) {
+            if (progress == null) {
+                progress =
+                        new Progress("Copying", pending.stream().map(Work::task).toList(), sides.output());
             }
-            guard.run();
-            log.finish(task);
+            copySlice(progress);
+        }
+        if (pending.isEmpty()) {
+            if (progress != null) {
+                String subject =
+                        reported.size() == 1 ? reported.iterator().next() : reported.size() + " collections and views";
+                sides.output().result("Copied " + subject + ": " + progress.summary() + ".");
+            }
+            progress = null;
+            reported.clear();
+        }
+    }
+
+    private void copySlice(Progress shown) {
+        long deadline = Clock.SYSTEM.nanos() + SLICE.toNanos();
+        // Adjacent ranges are usually on one shard.
+        pending.sort(Comparator.comparingInt(work -> Integer.reverse(work.task().index())));
+        Queue<Work> unfinished = new ConcurrentLinkedQueue<>();
+        sides.workers().forEach(pending, work -> {
+            if (Clock.SYSTEM.nanos() - deadline >= 0) {
+                unfinished.add(work);
+                return;
+            }
+            copy(work, deadline, shown).ifPresentOrElse(unfinished::add, () -> {
+                guard.run();
+                sides.store().copied().finish(work.task());
+            });
             sides.workers().progressed();
         });
-        if (!tasks.isEmpty()) {
-            sides.output()
-                    .result("Copied "
-                            + (collections.size() == 1
-                                    ? collections.getFirst().namespace()
-                                    : collections.size() + " collections and views")
-                            + ": " + progress.summary() + ".");
-        }
+        pending.clear();
+        pending.addAll(unfinished);
+        scheduled.replaceAll((_, _) -> 0);
+        pending.forEach(work -> scheduled.merge(work.task().namespace(), 1, Integer::sum));
     }
 
-    /** Replaces and verifies a collection that has no change stream. The source must be blocked. */
-    public void copyAtCutover(Definition collection) {
-        SchemaWriter schema = new SchemaWriter(sides.target(), guard);
-        schema.drop(collection.namespace());
-        schema.create(collection.suspended());
-        InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (_, rejected) -> {
-            if (!rejected.isEmpty()) {
-                throw new SyncException(rejection(collection, rejected));
-            }
-        });
-        Digest expected;
-        try (Stream<RawBsonDocument> all = sides.source().scan(collection.namespace(), _ -> {})) {
-            expected = all.map(document -> {
-                        inserts.add(document);
-                        return Digest.unordered(document);
-                    })
-                    .reduce(Digest.EMPTY, Digest::plus);
+    /** Returns the work that remains at the deadline. */
+    private Optional<Work> copy(Work work, long deadline, Progress shown) {
+        Definition collection = work.collection();
+        if (collection.isCapped()) {
+            copyCapped(collection, shown);
+            return Optional.empty();
         }
-        inserts.flush();
-        schema.alter(schema.compare(collection.suspended()));
-        if (!expected.equals(sides.target().unorderedDigest(collection.namespace()))) {
-            throw new SyncException(collection.namespace() + " differs on the target after its copy.");
-        }
-        sides.output()
-                .result("Copied and verified " + collection.namespace() + ": " + expected.count() + " documents.");
-    }
-
-    private void copyRange(Definition collection, IdRange range, Progress progress) {
         DocumentRefresher refresher = new DocumentRefresher(sides, collection, guard);
         InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (bytes, rejected) -> {
-            // A resumed range finds its own documents.
+            // The follower or an interrupted copy has already written these documents.
             DocumentId.groups(rejected.keySet())
                     .forEach(ids -> sides.store().retries().add(collection.namespace(), refresher.refresh(ids)));
-            progress.advance(bytes);
+            shown.advance(bytes);
             sides.workers().throttle(bytes);
         });
-        try (Stream<RawBsonDocument> found = sides.source().scan(collection.namespace(), range::select)) {
-            found.forEach(inserts::add);
+        Optional<Work> rest = Optional.empty();
+        try (Stream<RawBsonDocument> found = sides.source().scan(collection.namespace(), work.rest()::select)) {
+            long bytes = 0;
+            for (Iterator<RawBsonDocument> documents = found.iterator(); rest.isEmpty() && documents.hasNext(); ) {
+                RawBsonDocument document = documents.next();
+                if (bytes >= MIN_BYTES_PER_SLICE && Clock.SYSTEM.nanos() - deadline >= 0) {
+                    IdRange remainder = new IdRange(
+                            DocumentId.of(document).toDocument(), work.rest().max());
+                    rest = Optional.of(new Work(collection, work.task(), remainder));
+                } else {
+                    inserts.add(document);
+                    bytes += document.getByteLength();
+                }
+            }
         }
         inserts.flush();
+        return rest;
     }
 
-    private void copyCapped(Definition collection, Progress progress) {
+    private void copyCapped(Definition collection, Progress shown) {
         guard.run();
         sides.target().collection(collection.namespace()).deleteMany(doc());
         InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (bytes, rejected) -> {
             if (!rejected.isEmpty()) {
-                throw new MongoException(Failures.WRITE_CONFLICT, rejection(collection, rejected));
+                throw new MongoException(Failures.WRITE_CONFLICT, InsertBuffer.describe(collection, rejected));
             }
-            progress.advance(bytes);
+            shown.advance(bytes);
             sides.workers().throttle(bytes);
         });
         try (Stream<RawBsonDocument> found =
@@ -116,10 +183,5 @@ public record Copier(Sides sides, Runnable guard) {
             found.forEach(inserts::add);
         }
         inserts.flush();
-    }
-
-    private static String rejection(Definition collection, Map<DocumentId, String> rejected) {
-        Map.Entry<DocumentId, String> first = rejected.entrySet().iterator().next();
-        return "The target rejected " + collection.namespace() + " " + first.getKey() + ": " + first.getValue();
     }
 }

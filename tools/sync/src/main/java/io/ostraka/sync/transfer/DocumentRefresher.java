@@ -4,6 +4,7 @@ import static io.ostraka.sync.client.Bsons.doc;
 
 import com.mongodb.MongoException;
 import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
 import io.ostraka.sync.client.Failures;
@@ -108,21 +109,13 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
     private boolean replace(DocumentId id, RawBsonDocument document) {
         guard.run();
         try {
+            BsonDocument update =
+                    doc("q", id.toDocument(), "u", List.of(doc("$replaceWith", doc("$literal", document))));
             sides.target()
                     .write(
                             "update",
                             collection.namespace(),
-                            doc(
-                                    "bypassDocumentValidation",
-                                    true,
-                                    "bypassEmptyTsReplacement",
-                                    true,
-                                    "updates",
-                                    List.of(doc(
-                                            "q",
-                                            id.toDocument(),
-                                            "u",
-                                            List.of(doc("$replaceWith", doc("$literal", document)))))));
+                            Bsons.merge(sides.target().verbatimOptions(), doc("updates", List.of(update))));
             return true;
         } catch (MongoException e) {
             if (Failures.isTransient(e)) {
@@ -136,13 +129,14 @@ record DocumentRefresher(Sides sides, Definition collection, Runnable guard) {
     private void delete(List<DocumentId> ids) {
         long now =
                 sides.target().admin(doc("hello", 1)).getDateTime("localTime").getValue();
-        BsonDocument filter = DocumentId.filter(ids)
-                .append("$expr", doc("$lt", List.of("$$NOW", new BsonDateTime(now + Lease.MARGIN.toMillis()))));
+        BsonDocument inTime =
+                doc("$expr", doc("$lt", List.of("$$NOW", new BsonDateTime(now + Lease.MARGIN.toMillis()))));
+        BsonDocument filter = doc("$and", List.of(DocumentId.filter(ids), inTime));
         guard.run();
         sides.target().write("delete", collection.namespace(), doc("deletes", List.of(doc("q", filter, "limit", 0))));
     }
 
     private Map<DocumentId, Digest> readBack(List<DocumentId> ids) {
-        return sides.target().digests(collection.namespace(), ids);
+        return sides.target().digests(collection.namespace(), ids, DocumentId::of);
     }
 }

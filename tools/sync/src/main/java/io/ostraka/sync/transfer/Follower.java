@@ -35,7 +35,10 @@ public final class Follower implements AutoCloseable {
     private final Scope scope;
     private final Lease lease;
     private final Runnable guard;
+    private final IndexBuilds builds;
     private @Nullable Session session;
+    private Optional<Position> complete;
+    private boolean settled;
     private Position position;
     private long catalogDueNanos;
     private long retriesDueNanos;
@@ -49,10 +52,17 @@ public final class Follower implements AutoCloseable {
         this.guard = guard;
         scope = job.scope();
         position = job.position();
+        complete = job.completePosition();
+        builds = new IndexBuilds(sides.workers().threads());
     }
 
     public synchronized Position position() {
         return position;
+    }
+
+    /** Returns whether the last step left no copy or index build unfinished, so that the target is current up to the position. */
+    public synchronized boolean isSettled() {
+        return settled;
     }
 
     /** Makes the next step retry all queued documents and examine all collections. */
@@ -61,18 +71,19 @@ public final class Follower implements AutoCloseable {
         retriesDueNanos = catalogDueNanos;
     }
 
-    /** Applies one batch of events and stores the position after it. The first step runs the copy. */
+    /** Applies one batch of events and stores the position after it. If the stream has no backlog, it also continues the copy. */
     public synchronized Changes step() {
         try {
+            settled = false;
             guard.run();
             if (session == null) {
-                Reconciler reconciler = new Reconciler(sides, scope, guard);
+                Reconciler reconciler = new Reconciler(sides, scope, builds, guard);
                 session = new Session(new ChangeFeed(sides.source(), scope, position), reconciler);
                 expedite();
             }
             return advance(session.feed(), session.reconciler());
         } catch (RuntimeException e) {
-            close();
+            endSession();
             throw e;
         }
     }
@@ -81,10 +92,12 @@ public final class Follower implements AutoCloseable {
         Changes changes = feed.next();
         // Later reads of the source now include these events.
         sides.source().now();
-        boolean all = Clock.SYSTEM.nanos() - catalogDueNanos >= 0;
+        boolean built = reconciler.collectBuilds();
+        long catalogStart = Clock.SYSTEM.nanos();
+        boolean all = catalogStart - catalogDueNanos >= 0;
         reconciler.apply(changes, feed.position().time(), all);
         if (all) {
-            catalogDueNanos = Clock.SYSTEM.nanos() + CATALOG_INTERVAL.toNanos();
+            catalogDueNanos = nextRun(catalogStart, CATALOG_INTERVAL);
         }
         refresh(changes, reconciler);
         if (!bypassRecorded && sides.source().isSharded() && !sides.source().isOstraka()) {
@@ -94,20 +107,39 @@ public final class Follower implements AutoCloseable {
             });
         }
         long start = Clock.SYSTEM.nanos();
-        if (start - retriesDueNanos >= 0) {
+        if (built || start - retriesDueNanos >= 0) {
             retryQueued(reconciler);
-            // A long queue takes at most a fifth of the time.
-            retriesDueNanos = start + Math.max(RETRY_INTERVAL.toNanos(), 5 * (Clock.SYSTEM.nanos() - start));
+            retriesDueNanos = nextRun(start, RETRY_INTERVAL);
         }
         reconciler.apply(new Changes(), feed.position().time(), false);
-        if (!feed.position().equals(position)) {
-            lease.checkpoint(feed.position());
-            position = feed.position();
+        if (!feed.hasBacklog()) {
+            reconciler.continueCopy();
+        }
+        checkpoint(feed.position(), reconciler.isComplete());
+        applied += changes.count();
+        if (!reconciler.isCopying() || feed.hasBacklog()) {
+            sides.output().status(this::status);
+        }
+        return changes;
+    }
+
+    /** Lets periodic work take at most a fifth of the time. */
+    private static long nextRun(long startNanos, Duration interval) {
+        return startNanos + Math.max(interval.toNanos(), 5 * (Clock.SYSTEM.nanos() - startNanos));
+    }
+
+    private void checkpoint(Position reached, boolean finished) {
+        if (reached.token().isEmpty()) {
+            return;
+        }
+        Optional<Position> covered = finished ? Optional.of(reached) : complete;
+        if (!reached.equals(position) || !covered.equals(complete)) {
+            lease.checkpoint(reached, covered);
+            position = reached;
+            complete = covered;
             sides.workers().progressed();
         }
-        applied += changes.count();
-        sides.output().status(this::status);
-        return changes;
+        settled = finished;
     }
 
     private void refresh(Changes changes, Reconciler reconciler) {
@@ -120,8 +152,11 @@ public final class Follower implements AutoCloseable {
                 DocumentRefresher refresher = new DocumentRefresher(sides, collection, guard);
                 if (collection.isCapped()) {
                     tasks.add(() -> {
-                        if (!groups.stream()
-                                .allMatch(ids -> refresher.refreshCapped(ids, id -> touched.getOrDefault(id, false)))) {
+                        // A pending copy includes these changes, in their order.
+                        if (!reconciler.isCopying(namespace)
+                                && !groups.stream()
+                                        .allMatch(ids ->
+                                                refresher.refreshCapped(ids, id -> touched.getOrDefault(id, false)))) {
                             stale.add(namespace);
                         }
                     });
@@ -170,14 +205,25 @@ public final class Follower implements AutoCloseable {
     private String status() {
         return "Following: " + applied + " changes applied, lag "
                 + Math.max(0, sides.source().now().getTime() - position.time().getTime()) + " s"
+                + builds.namespaces().stream()
+                        .findFirst()
+                        .map(namespace -> "; building indexes of " + namespace)
+                        .orElse("")
                 + sides.store().retries().page(Optional.empty()).stream()
                         .findFirst()
                         .map(entry -> "; retrying " + entry)
                         .orElse("");
     }
 
+    /** Waits for running index builds. */
     @Override
     public synchronized void close() {
+        try (builds) {
+            endSession();
+        }
+    }
+
+    private void endSession() {
         Session ended = session;
         session = null;
         if (ended != null) {

@@ -16,13 +16,17 @@ public final class Progress {
     private final long startNanos = Clock.SYSTEM.nanos();
     private final AtomicLong done = new AtomicLong();
     private final String activity;
-    private final long total;
+    private final AtomicLong total = new AtomicLong();
     private final Output output;
 
     public Progress(String activity, List<RangeLog.Task> tasks, Output output) {
         this.activity = activity;
         this.output = output;
-        total = tasks.stream().mapToLong(RangeLog.Task::bytes).sum();
+        expect(tasks);
+    }
+
+    void expect(List<RangeLog.Task> more) {
+        total.addAndGet(more.stream().mapToLong(RangeLog.Task::bytes).sum());
     }
 
     public void advance(long bytes) {
@@ -30,9 +34,11 @@ public final class Progress {
         if (Clock.SYSTEM.nanos() - startNanos < ESTIMATE_AFTER_NANOS) {
             return;
         }
-        output.status(() -> activity + ": " + Output.megabytes(sum) + " of " + Output.megabytes(Math.max(sum, total))
+        output.status(() -> activity + ": " + Output.megabytes(sum) + " of "
+                + Output.megabytes(Math.max(sum, total.get()))
                 + ", about "
-                + Math.round((Clock.SYSTEM.nanos() - startNanos) / 1e9 * Math.max(0, total - sum) / Math.max(1, sum))
+                + Math.round(
+                        (Clock.SYSTEM.nanos() - startNanos) / 1e9 * Math.max(0, total.get() - sum) / Math.max(1, sum))
                 + " s left");
     }
 

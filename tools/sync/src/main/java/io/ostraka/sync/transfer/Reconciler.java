@@ -8,7 +8,6 @@ import io.ostraka.sync.catalog.Presplitter;
 import io.ostraka.sync.catalog.SchemaDiff;
 import io.ostraka.sync.catalog.SchemaWriter;
 import io.ostraka.sync.catalog.Scope;
-import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.CollectionState;
@@ -24,18 +23,22 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the target's collections match the source's current catalog, and copies new ones. Not thread-safe. */
+/** Makes the target's collections match the source's current catalog, and schedules the copies of new ones. Not thread-safe. */
 @NullMarked
 final class Reconciler {
     private final Sides sides;
     private final Scope scope;
     private final Runnable guard;
     private final SchemaWriter schema;
+    private final Copier copier;
+    private final IndexBuilds builds;
     private final Map<String, CollectionState> states;
     private final Map<String, Definition> definitions = new HashMap<>();
     private final Set<String> unfinished = new HashSet<>();
 
-    Reconciler(Sides sides, Scope scope, Runnable guard) {
+    Reconciler(Sides sides, Scope scope, IndexBuilds builds, Runnable guard) {
+        this.builds = builds;
+        copier = new Copier(sides, guard);
         this.sides = sides;
         this.scope = scope;
         this.guard = guard;
@@ -48,6 +51,49 @@ final class Reconciler {
         return Optional.ofNullable(definitions.get(namespace));
     }
 
+    boolean isCopying(String namespace) {
+        return copier.isCopying(namespace);
+    }
+
+    boolean isCopying() {
+        return !copier.isIdle();
+    }
+
+    /** Returns whether every copy and index build has finished. */
+    boolean isComplete() {
+        return builds.namespaces().isEmpty()
+                && unfinished.isEmpty()
+                && states.values().stream().allMatch(state -> state.stage() == CollectionState.Stage.FOLLOW);
+    }
+
+    /** Copies for a few seconds, and starts to build the indexes of the collections that are then complete. */
+    void continueCopy() {
+        copier.copySlice();
+        for (CollectionState state : states.values()) {
+            String namespace = state.namespace();
+            if (state.stage() == CollectionState.Stage.COPY
+                    && !copier.isCopying(namespace)
+                    && !builds.namespaces().contains(namespace)) {
+                definition(namespace).map(Definition::suspended).ifPresent(this::build);
+            }
+        }
+    }
+
+    /** Returns whether any index build has ended. */
+    boolean collectBuilds() {
+        int before = builds.namespaces().size();
+        builds.collect((namespace, outdated) -> {
+            CollectionState state = Objects.requireNonNull(states.get(namespace));
+            if (state.stage() == CollectionState.Stage.COPY) {
+                save(state.at(CollectionState.Stage.FOLLOW));
+            }
+            if (outdated) {
+                unfinished.add(namespace);
+            }
+        });
+        return builds.namespaces().size() < before;
+    }
+
     /** Handles the DDL events of a batch, and with {@code all} also examines every other collection. */
     void apply(Changes changes, BsonTimestamp streamTime, boolean all) {
         for (CollectionState state : List.copyOf(states.values())) {
@@ -57,6 +103,7 @@ final class Reconciler {
                 invalidate(state.namespace());
             }
         }
+        builds.namespaces().stream().filter(changes::alters).forEach(builds::markOutdated);
         changes.written().stream()
                 .filter(namespace -> !definitions.containsKey(namespace))
                 .forEach(unfinished::add);
@@ -71,6 +118,7 @@ final class Reconciler {
     void invalidate(String namespace) {
         save(Objects.requireNonNull(states.get(namespace)).at(CollectionState.Stage.CREATE));
         unfinished.add(namespace);
+        copier.cancel(namespace);
     }
 
     private void reconcile(Predicate<String> selected, BsonTimestamp streamTime) {
@@ -86,7 +134,7 @@ final class Reconciler {
         for (String namespace : List.copyOf(states.keySet())) {
             if (selected.test(namespace) && !wanted.containsKey(namespace)) {
                 invalidate(namespace);
-                schema.drop(namespace);
+                drop(namespace);
                 guard.run();
                 sides.store().forget(namespace);
                 if (scope.plan().containsKey(namespace)) {
@@ -100,17 +148,19 @@ final class Reconciler {
             }
         }
         wanted.values().forEach(each -> prepare(each.suspended(), actual.get(each.namespace()), streamTime));
-        List<CollectionState> copying = states.values().stream()
-                .filter(state -> state.stage() == CollectionState.Stage.COPY && wanted.containsKey(state.namespace()))
-                .toList();
-        new Copier(sides, guard).copy(copying, wanted);
-        sides.workers()
-                .forEach(
-                        copying,
-                        state -> alter(schema.compare(Objects.requireNonNull(wanted.get(state.namespace()))
-                                .suspended())));
-        copying.forEach(state -> save(state.at(CollectionState.Stage.FOLLOW)));
+        for (Definition each : wanted.values()) {
+            CollectionState state = Objects.requireNonNull(states.get(each.namespace()));
+            if (state.stage() == CollectionState.Stage.COPY) {
+                copier.schedule(state, each);
+            }
+        }
         definitions.putAll(wanted);
+    }
+
+    private void drop(String namespace) {
+        copier.cancel(namespace);
+        builds.cancel(namespace, () -> schema.drop(namespace));
+        schema.drop(namespace);
     }
 
     private void prepare(Definition wanted, @Nullable Definition actual, BsonTimestamp streamTime) {
@@ -121,8 +171,12 @@ final class Reconciler {
                 || !state.placement().hasSameKey(wanted.placement())
                 || new SchemaDiff(wanted, actual).isIncompatible()) {
             recreate(wanted, streamTime);
-        } else if (state.stage() == CollectionState.Stage.FOLLOW) {
-            alter(new SchemaDiff(wanted, actual));
+        } else {
+            if (state.stage() == CollectionState.Stage.FOLLOW
+                    && !builds.namespaces().contains(wanted.namespace())
+                    && !new SchemaDiff(wanted, actual).describe().isEmpty()) {
+                build(wanted);
+            }
             if (!state.placement().zones().equals(wanted.placement().zones())
                     && actual.placement().hasSameKey(wanted.placement())) {
                 schema.setZones(wanted, actual.placement().zones());
@@ -142,7 +196,7 @@ final class Reconciler {
         });
         Definition created =
                 new Definition(wanted.namespace(), wanted.options(), wanted.indexes(), feasiblePlacement(wanted));
-        schema.drop(wanted.namespace());
+        drop(wanted.namespace());
         schema.create(created);
         SchemaDiff diff = schema.compare(wanted);
         if (diff.isIncompatible()) {
@@ -153,6 +207,7 @@ final class Reconciler {
                     sides.source(), sides.target(), created, sides.source().dataBytes(wanted.namespace()));
         }
         save(state.at(CollectionState.Stage.COPY));
+        unfinished.remove(wanted.namespace());
     }
 
     /** Omits, with a warning, a part of the placement that the target would reject on every attempt. */
@@ -160,7 +215,7 @@ final class Reconciler {
         Placement placement = wanted.placement();
         if (!placement.parent().isEmpty() && !states.containsKey(placement.parent())) {
             sides.output().warn(wanted.namespace() + " is not colocated until " + placement.parent() + " is copied.");
-            return new Placement(Bsons.without(placement.fields(), List.of("colocateWith")));
+            return wanted.withoutColocation().placement();
         }
         if (!sides.target().isOstraka() && wanted.indexes().stream().anyMatch(placement::conflictsWith)) {
             sides.output()
@@ -169,6 +224,10 @@ final class Reconciler {
             return Placement.UNSHARDED;
         }
         return placement;
+    }
+
+    private void build(Definition wanted) {
+        builds.start(wanted.namespace(), () -> alter(schema.compare(wanted)));
     }
 
     /** A stale document can fail an index build. The periodic pass retries it, and a cutover requires it. */

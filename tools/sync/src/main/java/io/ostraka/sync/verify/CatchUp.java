@@ -31,8 +31,9 @@ public interface CatchUp {
                 if (job.isEmpty() || !Lease.isHeld(sides.store(), sides.workers(), job.get())) {
                     return Optional.empty();
                 }
-                if (job.get().position().isAfter(now)) {
-                    return Optional.of(job.get().position());
+                Optional<Position> reached = job.get().completePosition().filter(position -> position.isAfter(now));
+                if (reached.isPresent()) {
+                    return reached;
                 }
                 sides.output().status(() -> "Waiting for the sync to catch up");
             }

@@ -49,7 +49,7 @@ final class RangeComparer {
     }
 
     private void add(RawBsonDocument document) {
-        DocumentId id = DocumentId.of(document);
+        DocumentId id = Elements.id(document);
         if ((heldBytes >= PAGE_BYTES || readBytes >= THROTTLE_BYTES) && !page.containsKey(id)) {
             comparePage(id.toDocument());
         }
@@ -63,7 +63,7 @@ final class RangeComparer {
         try (Stream<RawBsonDocument> found =
                 sides.target().scan(task.namespace(), new IdRange(pageStart, end)::select)) {
             found.forEach(document -> {
-                DocumentId id = DocumentId.of(document);
+                DocumentId id = Elements.id(document);
                 if (!Digest.of(document).equals(page.remove(id))) {
                     suspects.accept(id);
                 }

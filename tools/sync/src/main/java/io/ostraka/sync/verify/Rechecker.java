@@ -4,19 +4,25 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
+import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.state.Position;
+import io.ostraka.sync.state.RangeLog;
 import io.ostraka.sync.transfer.ChangeFeed;
 import io.ostraka.sync.transfer.Changes;
 import io.ostraka.sync.transfer.Sides;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -60,17 +66,47 @@ record Rechecker(Sides sides, Scope scope, CatchUp catchUp) {
         return different;
     }
 
-    Map<Subject, String> compareDocuments(Set<Subject> suspects) {
-        Map<Subject, String> different = new HashMap<>();
-        suspects.stream().collect(Collectors.groupingBy(Subject::namespace)).forEach((namespace, subjects) -> {
-            for (List<DocumentId> ids : DocumentId.groups(
-                    subjects.stream().flatMap(subject -> subject.id().stream()).toList())) {
-                Map<DocumentId, Digest> source = sides.source().digests(namespace, ids);
-                Map<DocumentId, Digest> target = sides.target().digests(namespace, ids);
-                ids.forEach(id -> describe(source.getOrDefault(id, Digest.EMPTY), target.getOrDefault(id, Digest.EMPTY))
-                        .ifPresent(reason -> different.put(new Subject(namespace, Optional.of(id)), reason)));
-            }
+    /** Returns the documents that really differ, among those that a scan of the given ranges has reported. */
+    Map<Subject, String> confirmDocuments(Map<Subject, RangeLog.Task> suspects) {
+        return confirm(suspects.keySet(), subjects -> {
+            Map<Subject, String> different = new HashMap<>();
+            subjects.stream()
+                    .collect(Collectors.groupingBy(subject -> Objects.requireNonNull(suspects.get(subject))))
+                    .forEach((task, ofRange) -> compareDocuments(
+                                    task,
+                                    ofRange.stream()
+                                            .flatMap(subject -> subject.id().stream())
+                                            .toList())
+                            .forEach((id, reason) ->
+                                    different.put(new Subject(task.namespace(), Optional.of(id)), reason)));
+            return different;
         });
+    }
+
+    private Map<DocumentId, String> compareDocuments(RangeLog.Task task, List<DocumentId> suspects) {
+        Map<DocumentId, String> different = new HashMap<>();
+        Set<DocumentId> absent = new HashSet<>();
+        for (List<DocumentId> ids : DocumentId.groups(suspects)) {
+            Map<DocumentId, Digest> source = sides.source().digests(task.namespace(), ids, Elements::id);
+            Map<DocumentId, Digest> target = sides.target().digests(task.namespace(), ids, Elements::id);
+            for (DocumentId id : ids) {
+                if (!source.containsKey(id) && !target.containsKey(id)) {
+                    absent.add(id);
+                }
+                describe(source.getOrDefault(id, Digest.EMPTY), target.getOrDefault(id, Digest.EMPTY))
+                        .ifPresent(reason -> different.put(id, reason));
+            }
+        }
+        // The copier uses the same lookup, so only a scan proves that a document is gone.
+        if (!absent.isEmpty()) {
+            for (Endpoint side : List.of(sides.source(), sides.target())) {
+                try (Stream<RawBsonDocument> found = side.scan(task.namespace(), task.range()::select)) {
+                    found.map(Elements::id)
+                            .filter(absent::contains)
+                            .forEach(id -> different.put(id, "exists, but a query for its _id does not find it"));
+                }
+            }
+        }
         return different;
     }
 

@@ -6,21 +6,22 @@ import io.ostraka.sync.catalog.SchemaDiff;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
+import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.CollectionState;
 import io.ostraka.sync.state.RangeLog;
 import io.ostraka.sync.transfer.Progress;
 import io.ostraka.sync.transfer.Sides;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** One pass that compares both sides and prints the differences. It skips the ranges recorded as equal. */
@@ -65,8 +66,8 @@ public final class Verifier {
 
     /** Compares a collection that has no {@code _id} index or no change stream by one hash. */
     public void compareWhole(String namespace) {
-        Digest source = sides.source().unorderedDigest(namespace);
-        Digest target = sides.target().unorderedDigest(namespace);
+        Digest source = Contents.read(sides.source(), namespace);
+        Digest target = Contents.read(sides.target(), namespace);
         compared.addAndGet(source.count());
         if (!source.equals(target)) {
             report(Map.of(
@@ -74,6 +75,18 @@ public final class Verifier {
                     "has different documents: " + source.count() + " on the source, " + target.count()
                             + " on the target"));
         }
+    }
+
+    /** Compares the target with the documents that {@code copy} has read. The source may have expired some since. */
+    public void compareCopy(String namespace, Consumer<Consumer<RawBsonDocument>> copy) {
+        Contents read = new Contents();
+        copy.accept(read::add);
+        if (!read.digest().equals(Contents.read(sides.target(), namespace))) {
+            throw new SyncException(namespace + " differs on the target after its copy.");
+        }
+        sides.output()
+                .result("Copied and verified " + namespace + ": "
+                        + read.digest().count() + " documents.");
     }
 
     public void compareDocuments(Collection<Definition> collections) {
@@ -102,22 +115,22 @@ public final class Verifier {
     /** Rechecks the suspects of several ranges together, because each recheck waits for the follower. */
     private void compareRanges(List<RangeLog.Task> tasks, Progress progress) {
         long before = differences.get();
-        Set<Rechecker.Subject> remaining = ConcurrentHashMap.newKeySet();
+        Map<Rechecker.Subject, RangeLog.Task> remaining = new ConcurrentHashMap<>();
         sides.workers().forEach(tasks, task -> {
-            Set<Rechecker.Subject> suspects = new HashSet<>();
+            Map<Rechecker.Subject, RangeLog.Task> suspects = new HashMap<>();
             AtomicLong bytes = new AtomicLong();
             compared.addAndGet(new RangeComparer(sides, task, progress, id -> {
-                        suspects.add(new Rechecker.Subject(task.namespace(), Optional.of(id)));
+                        suspects.put(new Rechecker.Subject(task.namespace(), Optional.of(id)), task);
                         if (bytes.addAndGet(id.size() + SUSPECT_OVERHEAD_BYTES) > MAX_SUSPECT_BYTES_PER_RANGE) {
-                            report(rechecker.confirm(suspects, rechecker::compareDocuments));
+                            report(rechecker.confirmDocuments(suspects));
                             suspects.clear();
                             bytes.set(0);
                         }
                     })
                     .compare());
-            remaining.addAll(suspects);
+            remaining.putAll(suspects);
         });
-        report(rechecker.confirm(remaining, rechecker::compareDocuments));
+        report(rechecker.confirmDocuments(remaining));
         if (differences.get() == before) {
             tasks.forEach(sides.store().verified()::finish);
             sides.workers().progressed();

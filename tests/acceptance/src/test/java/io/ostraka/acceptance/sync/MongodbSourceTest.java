@@ -1,0 +1,112 @@
+package io.ostraka.acceptance.sync;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.reference.ReferenceServers;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.sync.client.Bsons;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** States and privileges that only a MongoDB source can have. */
+@Tag("reference")
+class MongodbSourceTest {
+    private static final String ALLOW_WRITABLE = "--allow-writable-target";
+
+    private final Side target = new Side(0, ClusterSettings.DEFAULT.withShards(2));
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void stop() {
+        target.close();
+    }
+
+    private static void run(MongoClient client, String database, String... commands) {
+        for (String command : commands) {
+            assertThat(client.getDatabase(database).runCommand(BsonDocument.parse(command)))
+                    .doesNotContainKey("writeErrors");
+        }
+    }
+
+    @Test
+    void aTimeSeriesWithATtlIndexReturnsToMongodb() {
+        try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
+                MongoClient client = MongoClients.create(servers.mongodb(false))) {
+            String source = servers.mongodb(false);
+            run(
+                    client,
+                    "shop",
+                    "{create: 's', timeseries: {timeField: 't', metaField: 'm'}}",
+                    "{insert: 's', documents: [{t: {$date: 1700000000000}, m: 'debug'}]}",
+                    "{createIndexes: 's', indexes: [{name: 'ttl', key: {t: 1}, expireAfterSeconds: 1000000000, partialFilterExpression: {m: 'debug'}}]}");
+            try (SyncProcess sync = SyncProcess.start("", source, target.uri)) {
+                sync.awaitFollowing();
+            }
+            try (SyncProcess reverse = SyncProcess.start("cutover", source, target.uri, "--reverse", ALLOW_WRITABLE)) {
+                reverse.awaitFollowing();
+                SyncProcess.start("cutover", target.uri, source).exitsWith(0);
+                assertThat(reverse.exitsWith(0)).doesNotContain("Postponed");
+            }
+            assertThat(client.getDatabase("shop").getCollection("s").listIndexes(BsonDocument.class))
+                    .anyMatch(index -> Bsons.number(index, "expireAfterSeconds") == 1_000_000_000);
+        }
+    }
+
+    @Test
+    void checkNamesAUniqueIndexThatOnlySomeShardsHave() {
+        try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
+                MongoClient client = MongoClients.create(servers.mongodb(true))) {
+            run(
+                    client,
+                    "admin",
+                    "{enableSharding: 'shop', primaryShard: 'shard0'}",
+                    "{shardCollection: 'shop.c', key: {k: 1}}",
+                    "{split: 'shop.c', middle: {k: 10}}",
+                    "{moveChunk: 'shop.c', find: {k: 20}, to: 'shard1'}");
+            run(client, "shop", "{insert: 'c', documents: [{k: 1, e: 1}, {k: 20, e: 1}, {k: 20, e: 1}]}");
+            assertThatThrownBy(() -> run(
+                            client,
+                            "shop",
+                            "{createIndexes: 'c', indexes: [{name: 'ke', key: {k: 1, e: 1}, unique: true}]}"))
+                    .hasMessageContaining("E11000");
+            for (String step : List.of("check", "")) {
+                assertThat(SyncProcess.start(step, servers.mongodb(true), target.uri)
+                                .exitsWith(1))
+                        .contains("The index ke of shop.c is missing on shard1", "dropIndexes");
+            }
+        }
+    }
+
+    @Test
+    void checkFindsUniqueValuesThatOnlyMongodbKeepsApartBeyondTheSample() {
+        try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
+                MongoClient client = MongoClients.create(servers.mongodb(false))) {
+            run(
+                    client,
+                    "shop",
+                    "{createIndexes: 'c', indexes: [{name: 'n', key: {'p.n': 1}, unique: true, collation: {locale: 'en', strength: 1}, partialFilterExpression: {$and: [{on: true}]}}]}");
+            client.getDatabase("shop")
+                    .getCollection("c", BsonDocument.class)
+                    .insertMany(Stream.concat(
+                                    IntStream.range(0, 2_000).mapToObj(i -> "n" + i), Stream.of("O'Neil", "O’Neil"))
+                            .map(name -> doc("_id", name, "on", true, "p", doc("n", name)))
+                            .toList());
+            assertThat(SyncProcess.start("check", servers.mongodb(false), target.uri)
+                            .exitsWith(1))
+                    .contains("Cannot copy shop.c {\"_id\": \"O’Neil\"}", "collation equates", "Errors: 1.");
+        }
+    }
+}
