@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -42,15 +41,6 @@ public final class FailPoints {
     private static final String GET_MORE = "failGetMoreAfterCursorCheckout";
     private static final String MAX_TIME = "maxTimeAlwaysTimeOut";
     private static final List<String> NAMES = List.of(COMMAND, GET_MORE, MAX_TIME, RETRYABLE_WRITE);
-    private static final Set<String> TRANSACTION_ENDS = Set.of("commitTransaction", "abortTransaction");
-
-    /** Errors after which a change stream resumes, in addition to those after which a write is retried. */
-    private static final Set<ErrorCode> RESUMABLE = Set.of(
-            ErrorCode.OBSOLETE_STALE_SHARD_VERSION,
-            ErrorCode.STALE_EPOCH,
-            ErrorCode.STALE_CONFIG,
-            ErrorCode.RETRY_CHANGE_STREAM,
-            ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE);
 
     private final CursorRegistry cursors;
     private final Map<String, FailPoint> active = new ConcurrentHashMap<>();
@@ -152,19 +142,13 @@ public final class FailPoints {
             if (origin.isEmpty()) {
                 return proceed();
             }
-            boolean stream = origin.get().get("pipeline") instanceof BsonArray stages
-                    && !stages.isEmpty()
-                    && stages.getFirst().asDocument().containsKey("$changeStream");
+            boolean stream = RetryLabels.opensChangeStream(origin.get());
             Optional<FailPoint.Settings> settings = fire(GET_MORE, _ -> true);
             if (settings.isPresent()) {
                 cursors.kill(id);
                 disturbConnection(settings.get());
                 return error(
-                        GET_MORE,
-                        settings.get(),
-                        code -> stream && (RetryLabels.isRetryable(code) || RESUMABLE.contains(code))
-                                ? List.of("ResumableChangeStreamError")
-                                : labels(code));
+                        GET_MORE, settings.get(), code -> stream ? RetryLabels.of(code, request, true) : labels(code));
             }
             if (fire(MAX_TIME, _ -> !stream && hasTimeLimit(origin.get())).isPresent()) {
                 cursors.kill(id);
@@ -202,15 +186,8 @@ public final class FailPoints {
         }
 
         private List<String> labels(ErrorCode code) {
-            if (request.find("txnNumber") == null) {
-                return List.of();
-            }
-            boolean transaction = request.find("autocommit") != null;
-            if (RetryLabels.isRetryable(code) && (!transaction || TRANSACTION_ENDS.contains(request.firstName()))) {
-                return List.of(RetryLabels.RETRYABLE);
-            }
-            boolean restarts = RetryLabels.isTransient(code) || code == ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
-            return transaction && restarts ? List.of(RetryLabels.TRANSIENT) : List.of();
+            boolean blocked = code == ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS && request.find("autocommit") != null;
+            return blocked ? List.of(RetryLabels.TRANSIENT) : RetryLabels.of(code, request, false);
         }
 
         private void disturbConnection(FailPoint.Settings settings) throws IOException {

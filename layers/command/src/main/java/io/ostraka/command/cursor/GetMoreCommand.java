@@ -3,6 +3,7 @@ package io.ostraka.command.cursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -44,6 +45,14 @@ public final class GetMoreCommand extends DeclaredCommand<GetMoreCommand.Request
         IgnoredOptions.accept(fields, "term");
         IgnoredOptions.accept(fields, "lastKnownCommittedOpTime");
         return new Request(id.asInt64().getValue(), fields.database() + "." + collection, batchSize);
+    }
+
+    @Override
+    public boolean readsChangeStream(RawDocument request) {
+        return request.get("getMore") instanceof BsonInt64 id
+                && cursors.originatingCommand(id.getValue())
+                        .filter(RetryLabels::opensChangeStream)
+                        .isPresent();
     }
 
     @Override

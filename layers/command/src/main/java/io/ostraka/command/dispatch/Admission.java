@@ -93,7 +93,7 @@ public final class Admission {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             operation.checkAlive();
-            throw INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("The thread of the operation received an interrupt");
         }
     }
 }

@@ -26,6 +26,11 @@ public interface Command<R> {
         return false;
     }
 
+    /** Whether this unparsed request opens or continues a change stream. */
+    default boolean readsChangeStream(RawDocument request) {
+        return RetryLabels.opensChangeStream(request);
+    }
+
     /**
      * Parses and validates the request. Unread fields are rejected afterwards, unless {@link Fields#ignoreUnknown} was
      * called.

@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.RawDocument;
 import java.util.List;
 
 /** A decorator that shares another command's name, requirements and parser. */
@@ -24,6 +25,11 @@ public interface CommandDecorator<R> extends Command<R> {
     @Override
     default boolean inTransactions() {
         return inner().inTransactions();
+    }
+
+    @Override
+    default boolean readsChangeStream(RawDocument request) {
+        return inner().readsChangeStream(request);
     }
 
     @Override

@@ -163,12 +163,21 @@ public final class Dispatcher {
     /** Runs a request that is interrupted when {@code killed} completes. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
         OperationWrites writes = new OperationWrites();
+        RawDocument request = message.body();
+        // A getMore that fails closes its cursor, so this cannot be asked afterwards.
+        boolean changeStream = false;
         try {
+            changeStream = table.find(String.valueOf(request.firstName()))
+                    .filter(command -> command.readsChangeStream(request))
+                    .isPresent();
             RawDocument reply = runOrThrow(message, client, killed, writes);
             FrameBounds.checkFits("The reply", reply.size());
             return answered(client, reply, writes);
         } catch (CommandException refused) {
-            return failed(client, writes, refused);
+            return failed(
+                    client,
+                    writes,
+                    RetryLabels.on(DriverPhrases.avoid(refused, request), request, changeStream, writes));
         } catch (OutOfMemoryError e) {
             LogEvent.log(
                     LOG.atError(),
@@ -462,6 +471,7 @@ public final class Dispatcher {
                 return operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
             });
             reply = Optional.of(answer);
+            counters.work().succeeded(operation, answer);
             if (!operation.client().ofCluster() && !operation.isAnalysis()) {
                 observer.succeeded(command.name(), namespace, fields);
             }
@@ -469,9 +479,10 @@ public final class Dispatcher {
         } catch (CommandException failed) {
             CommandException reported = preventResend(failed, operation);
             error = Optional.of(reported);
-            throw RetryLabels.on(reported, operation);
+            throw reported;
         } finally {
             operations.end(operation);
+            counters.work().examined(operation);
             if (!operation.writes().effects().isEmpty()) {
                 access.recordEffects(
                         operation,

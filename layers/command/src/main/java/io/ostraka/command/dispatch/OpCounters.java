@@ -21,12 +21,17 @@ public final class OpCounters {
     private final LongAdder userErrors = new LongAdder();
     private final Map<String, Outcomes> commands = new ConcurrentHashMap<>();
     private final Usage usage = new Usage();
+    private final WorkCounters work = new WorkCounters();
 
     private record Outcomes(LongAdder total, LongAdder failed) {}
 
     /** Counts and latencies per collection. */
     public Usage usage() {
         return usage;
+    }
+
+    public WorkCounters work() {
+        return work;
     }
 
     private Outcomes outcomes(String name) {
@@ -81,11 +86,17 @@ public final class OpCounters {
 
     /** Counts an error reply. An internal error is a bug in the server. */
     void countError(CommandException error) {
+        work.failed(error);
         (error.code() == ErrorCode.INTERNAL_ERROR ? internalErrors : userErrors).increment();
     }
 
+    /** No error is of the kinds {@code warning}, {@code msg} and {@code tripwire}, and 64-bit counters do not roll over. */
     public BsonDocument asserts() {
         return new BsonDocument("regular", new BsonInt64(internalErrors.sum()))
-                .append("user", new BsonInt64(userErrors.sum()));
+                .append("warning", new BsonInt64(0))
+                .append("msg", new BsonInt64(0))
+                .append("user", new BsonInt64(userErrors.sum()))
+                .append("tripwire", new BsonInt64(0))
+                .append("rollovers", new BsonInt64(0));
     }
 }

@@ -1,11 +1,14 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationWrites;
+import java.util.List;
 import java.util.Set;
 
-/** The error labels that tell drivers to retry a write or transaction. */
+/** The error labels that tell drivers to retry a write or transaction, or to resume a change stream. */
 public final class RetryLabels {
     /** The write can be retried with the same {@code txnNumber}. */
     public static final String RETRYABLE = "RetryableWriteError";
@@ -15,6 +18,13 @@ public final class RetryLabels {
 
     /** The whole transaction can be retried. */
     public static final String TRANSIENT = "TransientTransactionError";
+
+    private static final String RESUMABLE = "ResumableChangeStreamError";
+
+    private static final Set<ErrorCode> RESUMABLE_CODES = Set.of(
+            ErrorCode.RETRY_CHANGE_STREAM,
+            ErrorCode.CONFIG_SERVER_UNREACHABLE,
+            ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE);
 
     /** The codes in the retryable writes specification. */
     private static final Set<ErrorCode> CODES = Set.of(
@@ -57,24 +67,48 @@ public final class RetryLabels {
         return PASSING.contains(code) || CODES.contains(code);
     }
 
-    /** Adds the labels that apply to the operation. */
-    static CommandException on(CommandException failed, Operation operation) {
-        if (operation.isInTransaction()) {
-            return inTransaction(failed, ENDS.contains(operation.command()));
-        }
-        if (operation.options().txnNumber().isEmpty() || !isRetryable(failed.code())) {
-            return failed;
-        }
-        CommandException labelled = failed.labelled(RETRYABLE);
-        return operation.hasProposed() ? labelled : labelled.labelled(NOTHING_WRITTEN);
+    /** Whether a change stream can be resumed after this error. */
+    public static boolean isResumable(ErrorCode code) {
+        return code.kind() == ErrorCode.Kind.FAILOVER
+                || code.kind() == ErrorCode.Kind.ROUTING
+                || RESUMABLE_CODES.contains(code);
     }
 
-    /** Labels an error in a transaction. {@code ends} is true for commit and abort, which are retried alone. */
-    private static CommandException inTransaction(CommandException failed, boolean ends) {
-        if (ends && isRetryable(failed.code())) {
-            return failed.labelled(RETRYABLE);
+    /** Returns the labels of an error in this request. Commit and abort are retried without their transaction. */
+    public static List<String> of(ErrorCode code, RawDocument request, boolean changeStream) {
+        if (request.find("txnNumber") == null) {
+            return changeStream && isResumable(code) ? List.of(RESUMABLE) : List.of();
         }
-        return isTransient(failed.code()) ? failed.labelled(TRANSIENT) : failed;
+        boolean transaction = request.find("autocommit") != null;
+        if (isRetryable(code) && (!transaction || ENDS.contains(request.firstName()))) {
+            return List.of(RETRYABLE);
+        }
+        return transaction && isTransient(code) ? List.of(TRANSIENT) : List.of();
+    }
+
+    /** Whether a request is an {@code aggregate} that starts with {@code $changeStream}. */
+    public static boolean opensChangeStream(RawDocument request) {
+        RawCursor pipeline = "aggregate".equals(request.firstName()) ? request.find("pipeline") : null;
+        if (pipeline == null || !pipeline.isArray()) {
+            return false;
+        }
+        RawCursor first = pipeline.document().cursor();
+        return first.next()
+                && first.isDocument()
+                && "$changeStream".equals(first.document().firstName());
+    }
+
+    /** Labels the error of a request, wherever it was raised. */
+    static CommandException on(
+            CommandException failed, RawDocument request, boolean changeStream, OperationWrites writes) {
+        CommandException labelled = failed;
+        for (String label : of(failed.code(), request, changeStream)) {
+            labelled = labelled.labelled(label);
+            if (label.equals(RETRYABLE) && request.find("autocommit") == null && !writes.hasProposed()) {
+                labelled = labelled.labelled(NOTHING_WRITTEN);
+            }
+        }
+        return labelled;
     }
 
     /** Whether a router handles this error by sending the statement to other shards. */

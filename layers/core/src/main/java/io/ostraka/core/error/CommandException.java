@@ -77,6 +77,11 @@ public final class CommandException extends RuntimeException {
         return new CommandException(code, number, getMessage(), all, labels, this);
     }
 
+    /** Returns this error with another message. */
+    public CommandException withMessage(String message) {
+        return new CommandException(code, number, message, extra, labels, this);
+    }
+
     /** The same error with one more label. */
     public CommandException labelled(String label) {
         List<String> all = new ArrayList<>(labels);

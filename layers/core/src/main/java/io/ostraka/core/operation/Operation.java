@@ -505,7 +505,7 @@ public final class Operation {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("The thread of the operation received an interrupt");
         }
     }
 
@@ -538,7 +538,7 @@ public final class Operation {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("The thread of the operation received an interrupt");
         } finally {
             RunPermits.endWait();
         }
@@ -563,7 +563,7 @@ public final class Operation {
     public void checkAlive() {
         checkNotCanceled();
         if (Thread.currentThread().isInterrupted()) {
-            throw INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("The thread of the operation received an interrupt");
         }
         slice.used();
     }

@@ -35,7 +35,8 @@ public final class OperationWrites {
         return unrejected.get() > 0;
     }
 
-    boolean hasProposed() {
+    /** Whether any write was proposed, even if it was rejected. */
+    public boolean hasProposed() {
         return proposed;
     }
 

@@ -203,8 +203,8 @@ public final class Member implements AutoCloseable {
     /** An operation of the server that ends with a leadership. */
     public Operation during(Leadership leadership) {
         Operation operation = internal("background", Deadline.never(settings.clock()));
-        leadership.whenOver(() -> operation.kill(INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                "The operation was interrupted because the primary stepped down")));
+        leadership.whenOver(() -> operation.kill(
+                INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The primary stepped down during the operation")));
         return operation;
     }
 

@@ -53,7 +53,7 @@ public final class UninterruptibleCalls {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw ErrorCode.INTERRUPTED.because(
-                    "The operation was interrupted while it processed a large polygon or string");
+                    "The operation was stopped while it processed a large polygon or string");
         } finally {
             POOL.remove(task);
         }

@@ -40,7 +40,8 @@ public final class Threads implements AutoCloseable {
                 failure = failure != null ? failure : asRuntime(failed.getCause());
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                throw io.ostraka.core.error.ErrorCode.INTERRUPTED.because("operation was interrupted");
+                throw io.ostraka.core.error.ErrorCode.INTERRUPTED.because(
+                        "The thread of the operation received an interrupt");
             } catch (Exception failed) {
                 failure = failure != null ? failure : asRuntime(failed);
             }

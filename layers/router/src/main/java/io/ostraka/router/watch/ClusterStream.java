@@ -84,7 +84,8 @@ public final class ClusterStream implements OpenCursor {
                 batch.with("postBatchResumeToken", reached.toRaw().toBson());
                 return false;
             }
-            throw ResumableErrors.isResumable(failed) ? failed.labelled("ResumableChangeStreamError") : failed;
+            asked.unhurried().checkAlive();
+            throw ResumableErrors.forClient(failed);
         }
     }
 

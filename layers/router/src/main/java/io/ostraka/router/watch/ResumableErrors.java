@@ -1,26 +1,27 @@
 package io.ostraka.router.watch;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.Set;
 
 /** Errors after which a stream can be opened again where it was. */
 final class ResumableErrors {
-    private static final Set<ErrorCode> CODES = Set.of(
-            ErrorCode.CURSOR_NOT_FOUND,
-            ErrorCode.CURSOR_KILLED,
-            ErrorCode.HOST_UNREACHABLE,
-            ErrorCode.CONFIG_SERVER_UNREACHABLE,
-            ErrorCode.NETWORK_TIMEOUT,
-            ErrorCode.EXCEEDED_TIME_LIMIT,
-            ErrorCode.MAX_TIME_MS_EXPIRED,
-            ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE);
+    /** The loss of a shard's cursor, which the client's own cursor can outlive. */
+    private static final Set<ErrorCode> LOST_CURSOR =
+            Set.of(ErrorCode.CURSOR_NOT_FOUND, ErrorCode.CURSOR_KILLED, ErrorCode.MAX_TIME_MS_EXPIRED);
 
     private ResumableErrors() {}
 
     static boolean isResumable(CommandException error) {
-        return CODES.contains(error.code())
-                || error.code().kind() == ErrorCode.Kind.FAILOVER
-                || error.code().kind() == ErrorCode.Kind.ROUTING;
+        return LOST_CURSOR.contains(error.code()) || RetryLabels.isResumable(error.code());
+    }
+
+    /** Reports the loss of a shard's cursor with a code after which drivers resume. */
+    static CommandException forClient(CommandException error) {
+        return LOST_CURSOR.contains(error.code())
+                ? ErrorCode.RETRY_CHANGE_STREAM.because(
+                        "The change stream lost its cursor on a shard: %s", String.valueOf(error.getMessage()))
+                : error;
     }
 }

@@ -294,7 +294,7 @@ final class Peer {
                 }
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                throw INTERRUPTED.because("operation was interrupted");
+                throw INTERRUPTED.because("The thread of the operation received an interrupt");
             }
         }
 

@@ -95,7 +95,7 @@ final class PeerConnection {
             throw NETWORK_TIMEOUT.because("%s did not reply in time", address);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw INTERRUPTED.because("operation was interrupted");
+            throw INTERRUPTED.because("The thread of the operation received an interrupt");
         }
     }
 
@@ -160,7 +160,7 @@ final class PeerConnection {
         waiting.put(sent.id, sent.answer);
         if (!transmit(frame)) {
             waiting.remove(sent.id);
-            sent.answer.completeExceptionally(INTERRUPTED.because("operation was interrupted"));
+            sent.answer.completeExceptionally(INTERRUPTED.because("The thread of the operation received an interrupt"));
         }
         if (!open) {
             fail("the connection is closed");

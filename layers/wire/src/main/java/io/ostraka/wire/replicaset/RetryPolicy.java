@@ -76,7 +76,7 @@ public enum RetryPolicy {
         }
         CommandException reported = ErrorCode.HOST_UNREACHABLE
                 .because(
-                        "The operation was interrupted on a member of replica set %s: %s",
+                        "The operation failed on a member of replica set %s: %s",
                         replicaSet, String.valueOf(error.getMessage()))
                 .with(error.extra());
         for (String label : error.labels()) {

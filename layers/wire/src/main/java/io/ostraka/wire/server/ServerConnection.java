@@ -425,8 +425,7 @@ final class ServerConnection {
     private void cancel(int request) {
         CompletableFuture<CommandException> killed = running.get(request);
         if (killed != null) {
-            boolean unused = killed.complete(
-                    INTERRUPTED.because("operation was interrupted: the requesting process cancelled it"));
+            boolean unused = killed.complete(INTERRUPTED.because("The requesting process cancelled the operation"));
         }
     }
 

@@ -312,7 +312,7 @@ public final class WireServer implements AutoCloseable {
         for (Operation operation : parts.operations().all()) {
             if (operation.client().connectionId() == connection.client().connectionId()) {
                 operation.kill(io.ostraka.core.error.ErrorCode.CLIENT_DISCONNECT.because(
-                        "The operation was interrupted because its client disconnected"));
+                        "The client of the operation disconnected"));
             }
         }
     }

@@ -2,12 +2,10 @@ package io.ostraka.node.command.support;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.watch.ChangeStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Fails a change stream or tailable cursor that waits on a removed member, where no write will arrive. */
@@ -17,10 +15,9 @@ record ReplicatedTail(OpenCursor inner, ReplicaSet set) implements OpenCursor {
     public boolean fill(BatchReply batch, Operation operation) {
         boolean exhausted = inner.fill(batch, operation);
         if (!exhausted && batch.count() == 0 && isRemoved()) {
-            CommandException error = ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
+            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
                     "This member no longer replicates from replica set %s. Reopen the cursor on another member.",
                     set.name());
-            throw inner instanceof ChangeStream ? error.labelled("ResumableChangeStreamError") : error;
         }
         return exhausted;
     }

@@ -175,7 +175,7 @@ public final class MigrationRunner implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                    "The operation was interrupted. The next config server primary will resume it.");
+                    "The migration was interrupted. The next config server primary will resume it.");
         }
     }
 
