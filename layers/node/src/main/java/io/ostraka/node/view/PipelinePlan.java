@@ -1,7 +1,6 @@
 package io.ostraka.node.view;
 
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.query.expression.Expression;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.GroupSkipPlanner;
@@ -27,7 +26,38 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
             View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         return RandomSample.draw(view, collection, selection, rest)
                 .or(() -> BlockPlanner.plan(view, collection, selection, rest))
-                .or(() -> skipWithinGroups(view, collection, selection, rest));
+                .or(() -> skipWithinGroups(view, collection, selection, rest))
+                .or(() -> skipWithinRankedGroups(view, collection, selection, rest));
+    }
+
+    /** {@code $top} and {@code $bottom} have their own order, which replaces that of the query. */
+    private static Optional<PipelinePlan> skipWithinRankedGroups(
+            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+        FindQuery query = selection.query();
+        if (rest.stages().isEmpty()
+                || !(rest.stages().getFirst() instanceof Stage.Group group)
+                || query.limit() > 0
+                || query.hint().isPresent()
+                || view.shown(collection).isPresent()) {
+            return Optional.empty();
+        }
+        for (SortPattern order : GroupSkipPlanner.rankedOrders(query, group)) {
+            Optional<PipelinePlan> found = plansInOrder(view, collection, selection, order)
+                    .flatMap(plan -> GroupSkipPlanner.rewriteRanked(plan, group).stream())
+                    .map(rewrite -> new PipelinePlan(rewrite.plan(), rest))
+                    .findFirst();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Stream<PlanNode> plansInOrder(
+            View view, ReadableCollection collection, Selection selection, SortPattern order) {
+        PlanChoice choice = new Selection(selection.query().sorted(order), selection.test(), selection.context())
+                .choose(view, collection);
+        return Stream.concat(Stream.of(choice.plan()), choice.rejected().stream());
     }
 
     private static Optional<PipelinePlan> skipWithinGroups(
@@ -51,15 +81,12 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
     private static Optional<GroupSkipPlanner.Rewrite> inGroupOrder(
             View view, ReadableCollection collection, Selection selection, Stage.Group group) {
         FindQuery query = selection.query();
-        if (!query.sort().isEmpty()
-                || query.limit() > 0
-                || query.hint().isPresent()
-                || !(group.id() instanceof Expression.Field(var path))) {
+        if (!query.sort().isEmpty() || query.limit() > 0 || query.hint().isPresent()) {
             return Optional.empty();
         }
-        FindQuery sorted = query.sorted(new SortPattern(List.of(new SortPattern.Part(path, false))));
-        PlanChoice choice = new Selection(sorted, selection.test(), selection.context()).choose(view, collection);
-        return Stream.concat(Stream.of(choice.plan()), choice.rejected().stream())
+        SortPattern.Part key =
+                new SortPattern.Part(GroupSkipPlanner.groupedField(group).orElseThrow(), false);
+        return plansInOrder(view, collection, selection, new SortPattern(List.of(key)))
                 .filter(plan -> GroupSkipPlanner.replacesNaturalOrder(plan, group))
                 .flatMap(plan -> GroupSkipPlanner.rewrite(plan, group).stream())
                 .findFirst();

@@ -14,7 +14,7 @@ import java.util.PriorityQueue;
  *
  * @param bits of each coordinate
  * @param min of each coordinate
- * @param max of each coordinate, itself outside
+ * @param max of each coordinate, inclusive
  */
 public record PlaneCells(int bits, double min, double max) {
     /** Most ranges of keys that a box is looked for in. */
@@ -24,7 +24,7 @@ public record PlaneCells(int bits, double min, double max) {
     private static final double MARGIN = 1e-9;
 
     public boolean has(Geometry.Flat at) {
-        return at.x() >= min && at.x() < max && at.y() >= min && at.y() < max;
+        return at.x() >= min && at.x() <= max && at.y() >= min && at.y() <= max;
     }
 
     /** The key of a point within. */

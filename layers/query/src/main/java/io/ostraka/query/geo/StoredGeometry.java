@@ -40,12 +40,21 @@ public final class StoredGeometry {
     /** Points of the plane, each a pair of numbers. */
     public static List<Geometry.Flat> pairs(BsonValue value) throws NoGeometry {
         List<Geometry.Flat> found = new ArrayList<>();
-        for (BsonValue each : each(value)) {
+        for (BsonValue each : wrapsPairs(value) ? value.asDocument().values() : each(value)) {
             if (!isEmpty(each)) {
                 found.add(GeometryParser.pair(each));
             }
         }
         return found;
+    }
+
+    /** Whether a value is a document of pairs, such as {@code {coordinates: [1, 2]}}. A 2d index accepts it, but no query finds it. */
+    public static boolean wrapsPairs(BsonValue value) {
+        if (!value.isDocument() || isEmpty(value)) {
+            return false;
+        }
+        BsonValue first = value.asDocument().values().iterator().next();
+        return first.isArray() || first.isDocument();
     }
 
     private static List<BsonValue> each(BsonValue value) {

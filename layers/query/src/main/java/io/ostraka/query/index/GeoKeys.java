@@ -69,10 +69,12 @@ final class GeoKeys {
                     for (Geometry.Flat point : StoredGeometry.pairs(value)) {
                         if (!cells.has(point)) {
                             throw GEO_OUT_OF_BOUNDS.because(
-                                    "point not in interval of [ %s, %s ) :: caused by :: %s",
+                                    "point not in interval of [ %s, %s ] :: caused by :: %s",
                                     cells.min(), cells.max(), Values.show(value));
                         }
-                        found.add(cells.key(point));
+                        if (!StoredGeometry.wrapsPairs(value)) {
+                            found.add(cells.key(point));
+                        }
                     }
                 } catch (NoGeometry e) {
                     throw GEO_NOT_PAIR.because(

@@ -2,6 +2,7 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.expression.Expression;
+import io.ostraka.query.plan.GroupSkipPlanner;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.stage.Stage;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class ConditionRenamer {
             when group.part() == Stage.Group.Part.WHOLE ->
                 rename(
                         condition,
-                        (path, test) -> treatsGroupsAlike(test) ? grouped(group.id(), path) : Optional.empty());
+                        (path, test) -> comparesWithScalars(test) ? grouped(group.id(), path) : Optional.empty());
             default -> Optional.empty();
         };
     }
@@ -80,7 +81,9 @@ final class ConditionRenamer {
         }
         return id instanceof Expression.ObjectOf compound
                 ? compound.fields().stream()
-                        .flatMap(field -> copied(field.value(), "_id." + field.name(), path).stream())
+                        .flatMap(field ->
+                                copied(GroupSkipPlanner.withoutNullDefault(field.value()), "_id." + field.name(), path)
+                                        .stream())
                         .findFirst()
                 : copied(id, "_id", path);
     }
@@ -95,8 +98,11 @@ final class ConditionRenamer {
                 : Optional.empty();
     }
 
-    /** Whether a test gives one result for all values of a group, such as 1 and 1.0, or null and a missing field. */
-    private static boolean treatsGroupsAlike(BsonValue test) {
+    /**
+     * Whether a test only compares with scalars other than null. It then gives one result for all values of a group,
+     * such as 1 and 1.0, or null and a missing field.
+     */
+    static boolean comparesWithScalars(BsonValue test) {
         if (!(test instanceof BsonDocument operators)) {
             return isPlainScalar(test);
         }

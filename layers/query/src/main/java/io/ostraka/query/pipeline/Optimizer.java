@@ -66,11 +66,16 @@ final class Optimizer {
             switch (stage) {
                 case Stage.Match match when match.source().isEmpty() -> {}
                 case Stage.Match match -> addMatch(result, match, variables, copyable);
+                case Stage.Skip skip when skip.count() == 0 -> {}
+                case Stage.Sort _
+                when !result.isEmpty() && result.getLast() instanceof Stage.Sort earlier && earlier.limit() == 0 ->
+                    result.set(result.size() - 1, stage);
                 case Stage.Limit _, Stage.Skip _ -> result.add(earliest(result, Optimizer::isOneToOne), stage);
 
                 default -> result.add(stage);
             }
         }
+        filterBeforeRedact(result, variables);
         for (int i = 0; i < result.size(); i++) {
             if (result.get(i) instanceof Stage.Sort sort && sort.limit() == 0) {
                 Stage.Sort limited = Pipeline.withLimit(sort, result.subList(i + 1, result.size()));
@@ -115,6 +120,41 @@ final class Optimizer {
                                                 ? conditions.getFirst()
                                                 : new BsonDocument("$and", conditions)),
                                 variables)));
+    }
+
+    /**
+     * Repeats conditions before a {@code $redact}. That stage only removes values, so a document that has a matching
+     * value afterwards had it before.
+     */
+    private static void filterBeforeRedact(List<Stage> stages, Variables variables) {
+        int at = (int) stages.stream()
+                .takeWhile(stage -> !(stage instanceof Stage.Redact))
+                .count();
+        int after = at
+                + (int) stages.stream()
+                        .skip(at)
+                        .takeWhile(Stage.Redact.class::isInstance)
+                        .count();
+        if (after == stages.size() || !(stages.get(after) instanceof Stage.Match match)) {
+            return;
+        }
+        List<BsonDocument> copies = Stage.Match.conditions(match.source())
+                .filter(Optimizer::requiresScalar)
+                .toList();
+        if (!copies.isEmpty()) {
+            BsonDocument copy = new BsonDocument("$match", new BsonDocument("$and", new BsonArray(copies)));
+            for (Stage stage : Pipeline.stage(copy, variables)) {
+                addMatch(stages.subList(0, at), (Stage.Match) stage, variables, false);
+            }
+        }
+    }
+
+    /** Positions in a path do not qualify, because removing an array element moves the later ones. */
+    private static boolean requiresScalar(BsonDocument condition) {
+        return condition.entrySet().stream()
+                .allMatch(field -> !field.getKey().startsWith("$")
+                        && !FieldPath.of(field.getKey()).hasIndex()
+                        && ConditionRenamer.comparesWithScalars(field.getValue()));
     }
 
     /** A {@code guarded} condition stays behind every stage that removes documents; see {@link Filters#canFail}. */

@@ -49,6 +49,10 @@ public final class ViewBoundary {
                 && all.stream()
                         .anyMatch(stage -> !Collections.disjoint(Metadata.named(stage.toBson()), REVEAL_FIELDS))) {
             all.add(view.size(), DROP_METADATA);
+        } else if (view.stream().anyMatch(stage -> "$redact".equals(stage.firstName()))
+                && all.stream().allMatch(stage -> Metadata.named(stage.toBson()).isEmpty())) {
+            // Keeps the reader's filter behind the $redact, or explain would count the documents with a hidden value.
+            all.add(view.size(), DROP_METADATA);
         }
         return all;
     }

@@ -91,7 +91,9 @@ class PlannerTest {
     private static void check(String name, String stages, int limit) {
         List<Document> found = aggregate(name, stages, "");
         assertThat(examined()).isLessThanOrEqualTo(limit);
-        assertThat(found).containsExactlyInAnyOrderElementsOf(aggregate(name, "{$redact: '$$KEEP'}, " + stages, ""));
+        assertThat(found)
+                .containsExactlyInAnyOrderElementsOf(
+                        aggregate(name, "{$replaceWith: {$mergeObjects: ['$$ROOT']}}, " + stages, ""));
     }
 
     @ParameterizedTest
@@ -111,6 +113,18 @@ class PlannerTest {
             {st: 1} | {$match: {st: {$nin: ['done', null]}}} | 30
             {'o.p': 1} | {$match: {o: {p: 7}}} | 2
             {g: 1, a: 1} | {$group: {_id: '$g'}} | 12
+            {a: 1} | {$redact: '$$KEEP'}, {$match: {a: 7}} | 2
+            {a: 1} | {$redact: {$cond: [{$eq: ['$g', 1]}, '$$PRUNE', '$$DESCEND']}}, {$match: {a: {$in: [7, 8]}, y: null}} | 6
+            {a: 1} | {$sort: {e: 1}}, {$sort: {a: 1}}, {$limit: 3} | 6
+            {a: 1} | {$skip: 0}, {$match: {a: 7}} | 2
+            {a: 1} | {$group: {_id: {x: '$a'}, n: {$sum: 1}}}, {$match: {'_id.x': 7}} | 2
+            {g: 1, a: 1} | {$group: {_id: {k: '$g'}}} | 12
+            {g: 1, a: 1} | {$sort: {g: 1, a: 1}}, {$group: {_id: {k: '$g'}, t: {$last: '$e'}}} | 12
+            {g: 1, a: 1} | {$group: {_id: '$g', t: {$top: {sortBy: {g: 1, a: 1}, output: '$e'}}}} | 12
+            {g: 1, a: 1} | {$group: {_id: '$g', t: {$bottom: {sortBy: {g: 1, a: 1}, output: '$e'}}}} | 12
+            {g: 1, a: -1} | {$match: {g: {$gte: 1}}}, {$group: {_id: '$g', t: {$top: {sortBy: {a: 1}, output: '$e'}}}} | 12
+            {g: 1, a: 1} | {$sort: {e: 1}}, {$group: {_id: '$g', t: {$top: {sortBy: {a: -1}, output: '$e'}}}} | 12
+            {g: 1, tags: 1} | {$group: {_id: '$g', t: {$top: {sortBy: {tags: -1}, output: '$e'}}}} | 1500
             {'o.p': 1} | {$set: {'o.y': 1}}, {$match: {'o.p': 7}} | 2
             {a: 1} | {$unionWith: 'c'}, {$match: {a: 7}} | 4
             {a: 1} | {$setWindowFields: {sortBy: {a: 1}, output: {r: {$rank: {}}}}}, {$limit: 3} | 6
@@ -121,6 +135,15 @@ class PlannerTest {
         database.getCollection("c").dropIndexes();
         Stream.of(indexes.split(";", -1)).forEach(spec -> index("c", spec));
         check("c", stages, limit);
+    }
+
+    @Test
+    void aReaderOfAViewCannotCountRedactedValues() {
+        index("c", "{'o.p': 1, a: 1}");
+        run(
+                "{create: 'redacted', viewOn: 'c', pipeline: [{$redact: {$cond: [{$eq: ['$p', 7]}, '$$PRUNE', '$$DESCEND']}}]}");
+        assertThat(aggregate("redacted", "{$match: {'o.p': 7}}", "")).isEmpty();
+        assertThat(examined()).isEqualTo(1_500);
     }
 
     @Test
