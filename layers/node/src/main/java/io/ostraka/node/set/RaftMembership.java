@@ -11,6 +11,7 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,15 +49,16 @@ final class RaftMembership {
         follow(Set.of(), operation);
     }
 
-    /** Follows a reconfiguration, without waiting for the initial sync of members that were configured before it. */
-    void followChange(KnownSet before, KnownSet after, Operation operation) {
+    /** Follows a reconfiguration, without waiting for the initial sync of members that were configured before it or are not running. */
+    void followChange(KnownSet before, KnownSet after, List<UUID> absent, Operation operation) {
         // A removal waits for the missing voters, or the remaining ones might not be a majority.
         boolean removes = !after.ids().values().containsAll(before.ids().values());
         Set<UUID> skipped = before.ids().values().stream()
                 .filter(id -> after.member(id)
                         .filter(member -> !removes || !member.votes())
                         .isPresent())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        skipped.addAll(absent);
         lockBeforeInitialSync(operation);
         try {
             if (followAlone(skipped, operation)) {

@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /** The set of one member: its group, its configuration, and what it knows of the others. Safe for many threads. */
@@ -590,7 +591,10 @@ public final class ReplicaSet {
 
     /** What a member answers about a set while it is in none. */
     public static CommandException notInitialized() {
-        return NOT_YET_INITIALIZED.because("no replset config has been received: %s", HOW_TO_BEGIN);
+        // Liveness probes compare the whole message.
+        return NOT_YET_INITIALIZED
+                .because("no replset config has been received")
+                .with(new BsonDocument("info", new BsonString(HOW_TO_BEGIN)));
     }
 
     /** Why this member takes no writes now, and who does. */

@@ -9,6 +9,7 @@ import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
@@ -18,9 +19,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -57,7 +60,7 @@ public final class SetChanges {
                 SetConfig config = given.orElse(present);
                 checkNew(config, given.isPresent());
                 awaitLeadership(operation);
-                replace(present, config, false, operation);
+                replace(present, config, false, Set.of(), operation);
                 return;
             }
             boolean begun = hasBegun(operation);
@@ -259,7 +262,8 @@ public final class SetChanges {
             awaitPendingChange(operation);
             readdress(operation);
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
-            replace(present, checked(present, wanted, force), force, operation);
+            SetConfig next = checked(present, wanted, force);
+            replace(present, next, force, force ? Set.of() : notRunning(present, next, operation), operation);
         });
     }
 
@@ -271,13 +275,37 @@ public final class SetChanges {
         return present.electionTimeoutMillis() == 0 ? next.withoutShownElectionTimeout() : next;
     }
 
-    private void replace(SetConfig present, SetConfig wanted, boolean force, Operation operation) {
+    /** Returns the numbers of the new members that cannot be reached. */
+    private Set<Integer> notRunning(SetConfig present, SetConfig wanted, Operation operation) {
+        Set<Integer> absent = new HashSet<>();
+        for (SetConfig.Member member : wanted.members()) {
+            if (present.member(member.id()).isEmpty()
+                    && present.member(member.host()).isEmpty()) {
+                try {
+                    var _ = set.calls().about(member.host(), ReplicaSet.bounded(operation));
+                } catch (CommandException e) {
+                    operation.checkAlive();
+                    if (e.code().kind() == ErrorCode.Kind.FAILOVER || e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                        absent.add(member.id());
+                    }
+                }
+            }
+        }
+        return absent;
+    }
+
+    /**
+     * Stores a configuration and follows it. An absent member gets an ID that no data directory has, so it joins as a
+     * {@link MemberReplacement} when it starts, and is not in the Raft group until then.
+     */
+    private void replace(SetConfig present, SetConfig wanted, boolean force, Set<Integer> absent, Operation operation) {
         KnownSet previous =
                 set.known().orElseGet(() -> KnownSet.alone(present, set.parts().self()));
         Map<Integer, UUID> before = new HashMap<>(previous.ids());
         before.keySet()
                 .removeIf(id ->
                         !sameHost(present, wanted, id) && !(force && startsLater(present, wanted, id, operation)));
+        absent.forEach(id -> before.put(id, set.parts().ids().uuid()));
         KnownSet next = identify(wanted, before, operation);
         if (next.member(set.parts().self()).isEmpty()) {
             throw NODE_NOT_FOUND.because(
@@ -304,7 +332,7 @@ public final class SetChanges {
         SetConfig changed = wanted.with(wanted.version(), set.term())
                 .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);
-        membership.followChange(previous, next, operation);
+        membership.followChange(previous, next, absent.stream().map(before::get).toList(), operation);
     }
 
     private ObjectId newSetId() {
@@ -350,8 +378,10 @@ public final class SetChanges {
                     present.setId().map(ObjectId::toHexString).orElse("none"),
                     wanted.setId().get().toHexString());
         }
+        // New members do not count: the Raft group adds them one at a time, each after its initial sync.
         long added = voters(wanted).stream()
-                .filter(id -> !voters(present).contains(id))
+                .filter(id ->
+                        !voters(present).contains(id) && present.member(id).isPresent())
                 .count();
         long removed = voters(present).stream()
                 .filter(id -> !voters(wanted).contains(id))

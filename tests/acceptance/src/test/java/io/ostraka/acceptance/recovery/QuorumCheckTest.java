@@ -7,6 +7,7 @@ import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.WriteConcern;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +37,38 @@ class QuorumCheckTest {
             assertRejected(primary, members -> members.getLast().put("votes", 1));
             ReplicaSets.data(primary.client())
                     .withWriteConcern(WriteConcern.MAJORITY)
+                    .insertOne(new Document());
+        }
+    }
+
+    @Test
+    void membersCanBeAddedTogetherAndBeforeTheyRun(@TempDir Path root) {
+        try (LocalMembers local = new LocalMembers()) {
+            Node primary = local.replicaSet(Kind.ALONE, root, 1).getFirst();
+            int latePort = ChildProcess.freePorts(2);
+            Document observer = new Document("_id", 7)
+                    .append("host", "127.0.0.1:" + latePort)
+                    .append("votes", 0)
+                    .append("priority", 0);
+            Document voter = new Document("_id", 8).append("host", "127.0.0.1:" + (latePort + 1));
+            assertRejected(primary, members -> members.add(voter));
+            reconfigure(primary, members -> members.add(observer));
+
+            List<Node> added = List.of(local.start(root.resolve("second")), local.start(root.resolve("third")));
+            reconfigure(
+                    primary,
+                    members -> added.forEach(
+                            node -> members.add(new Document("_id", members.size()).append("host", node.address()))));
+            ReplicaSets.data(primary.client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+            assertThatThrownBy(() -> reconfigure(
+                            primary, members -> members.subList(2, 4).clear()))
+                    .hasMessageContaining("at most 1 voting member");
+
+            reconfigure(primary, members -> members.add(voter));
+            local.start(Kind.ALONE, root.resolve("observer"), latePort);
+            local.start(Kind.ALONE, root.resolve("voter"), latePort + 1);
+            ReplicaSets.data(primary.client())
+                    .withWriteConcern(new WriteConcern(5))
                     .insertOne(new Document());
         }
     }

@@ -44,8 +44,12 @@ public final class ReplicaSetStatus {
         set.standalone().checkInitiated();
         SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         if (set.state() == MemberState.REMOVED) {
-            throw INVALID_REPLICA_SET_CONFIG.because(
-                    "This member was removed from %s. Run rs.status() or rs.add() on the primary.", set.name());
+            throw INVALID_REPLICA_SET_CONFIG
+                    .because("Our replica set config is invalid or we are not a member of it")
+                    .with(new BsonDocument(
+                            "info",
+                            new BsonString("This member was removed from " + set.name()
+                                    + ". Run rs.status() or rs.add() on the primary.")));
         }
         Optional<SetConfig.Member> self = set.self();
         List<CompletableFuture<BsonDocument>> rows = new ArrayList<>();
