@@ -34,3 +34,24 @@ when admin { getParameter: 1, quiet: 1, unknown: 1 }
 then { quiet: false }
 when admin { getParameter: 1, unknown: 1 }
 fails InvalidOptions
+
+# Drivers send the options of a bulk write with each of its commands.
+given written
+  { _id: 1 }
+  { _id: 2 }
+when { delete: "written", deletes: [{ q: { _id: 1 }, limit: 1 }], bypassDocumentValidation: true, bypassEmptyTsReplacement: true }
+then { n: 1 }
+when { find: "written", readOnce: false, allowSpeculativeMajorityRead: false }
+docs
+  { _id: 2 }
+when { find: "written", collectionUUID: { $uuid: "00000000-0000-4000-8000-000000000001" } }
+fails CollectionUUIDMismatch
+when { aggregate: "written", pipeline: [], cursor: {}, collectionUUID: { $uuid: "00000000-0000-4000-8000-000000000001" } }
+fails CollectionUUIDMismatch
+when { createIndexes: "written", indexes: [{ key: { _id: 1, e: 1 }, name: "e", unique: true }] }
+then { ok: 1 }
+when { collMod: "written", index: { name: "e", forceNonUnique: true } }
+then { ok: 1 }
+# The index is no longer unique, so converting it needs prepareUnique.
+when { collMod: "written", index: { name: "e", unique: true } }
+fails InvalidOptions

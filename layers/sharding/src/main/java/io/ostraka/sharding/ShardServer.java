@@ -123,6 +123,7 @@ public final class ShardServer implements AutoCloseable {
                 parts.counters(),
                 load);
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
+        deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
                 member.parts(),
                 member.transactions(),

@@ -25,8 +25,6 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
             "localLogicalSessionTimeoutMinutes",
             "enableTestCommands",
             "orphanCleanupDelaySecs",
-            "tlsUseSystemCA",
-            "honorSystemUmask",
             "startupVerificationMegabytes");
 
     public StartParameters {

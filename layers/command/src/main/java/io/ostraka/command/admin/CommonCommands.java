@@ -88,7 +88,7 @@ public final class CommonCommands {
                 Long.MAX_VALUE / 1_000_000,
                 millis -> parts.cursors().keepIdle(Duration.ofMillis(millis))));
         Parameters table = parts.parameters().with(parameters);
-        table.start();
+        table.start(parts.process().name());
         all.addAll(new ParameterCommands(table).all());
         all.addAll(new SessionCommands(parts.sessions(), parts.sessionsKilled(), parts.ids()).all());
         all.add(new ProfileCommand(parts.slow(), parts.filters()));
@@ -144,18 +144,24 @@ public final class CommonCommands {
                                 "activeSessionsCount",
                                 new BsonInt64(parts.sessions().sessions().size()))
                         .append("sessionsCollectionJobCount", new BsonInt32(0))); // there is no such collection
-        sections.put(
-                "metrics",
-                () -> new BsonDocument(
-                                "cursor",
-                                new BsonDocument(
-                                        "open",
-                                        new BsonDocument(
-                                                "total",
-                                                new BsonInt64(parts.cursors().count()))))
-                        .append("commands", parts.counters().get().ofCommands()));
+        sections.put("metrics", () -> metrics(parts));
         sections.put("ostraka", () -> ServerStatusCommand.ostraka(parts.process()));
-        sections.putAll(parts.sections());
+        parts.sections().forEach((name, section) -> {
+            if (!name.equals("metrics")) {
+                sections.put(name, section);
+            }
+        });
         return sections;
+    }
+
+    /** A role's own {@code metrics} section adds to the shared one. */
+    private static BsonDocument metrics(Parts parts) {
+        BsonDocument metrics = new BsonDocument("cursor", parts.cursors().metrics())
+                .append("commands", parts.counters().get().ofCommands());
+        metrics.putAll(parts.counters().get().work().toBson());
+        if (parts.sections().containsKey("metrics")) {
+            metrics.putAll(parts.sections().get("metrics").get().asDocument());
+        }
+        return metrics;
     }
 }

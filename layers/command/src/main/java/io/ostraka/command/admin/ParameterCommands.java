@@ -44,13 +44,11 @@ final class ParameterCommands {
         boolean all = own.equals(new BsonString("*")) || options.bool("allParameters", false);
         BsonDocument reply = new BsonDocument();
         if (all) {
-            parameters
-                    .all()
-                    .forEach(each -> reply.put(each.name(), shown(each.get().get(), details)));
+            parameters.listed().forEach(each -> reply.put(each.name(), shown(each, details)));
             return reply;
         }
         for (String name : named(fields)) {
-            parameters.get(name).ifPresent(value -> reply.put(name, shown(value, details)));
+            parameters.find(name).ifPresent(each -> reply.put(name, shown(each, details)));
         }
         if (reply.isEmpty()) {
             throw INVALID_OPTIONS.because("no option found to get");
@@ -58,12 +56,15 @@ final class ParameterCommands {
         return reply;
     }
 
-    private static BsonValue shown(BsonValue value, boolean details) {
-        return details
-                ? new BsonDocument("value", value)
-                        .append("settableAtRuntime", BsonBoolean.TRUE)
-                        .append("settableAtStartup", BsonBoolean.TRUE)
-                : value;
+    private static BsonValue shown(Parameters.Parameter parameter, boolean details) {
+        BsonValue value = parameter.get().get();
+        if (!details) {
+            return value;
+        }
+        BsonDocument shown = new BsonDocument("value", value)
+                .append("settableAtRuntime", BsonBoolean.valueOf(parameter.runtime()))
+                .append("settableAtStartup", BsonBoolean.TRUE);
+        return parameter.ignored() ? shown.append("ignored", BsonBoolean.TRUE) : shown;
     }
 
     private BsonDocument set(Fields fields) {
@@ -79,7 +80,13 @@ final class ParameterCommands {
         if (previous.isEmpty()) {
             throw INVALID_OPTIONS.because("no option found to set, use help:true to see options ");
         }
-        return new BsonDocument("was", previous.get(previous.getFirstKey()));
+        BsonDocument reply = new BsonDocument("was", previous.get(previous.getFirstKey()));
+        List<String> ignored = previous.keySet().stream()
+                .filter(name -> parameters.find(name).orElseThrow().ignored())
+                .toList();
+        return ignored.isEmpty()
+                ? reply
+                : reply.append("note", new BsonString("Accepted without effect: " + String.join(", ", ignored)));
     }
 
     /** Returns the parameter fields: all but the command name and generic arguments. */

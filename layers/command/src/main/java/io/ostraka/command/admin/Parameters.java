@@ -12,15 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.json.JsonParseException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,27 +35,49 @@ public final class Parameters {
      * A server parameter.
      *
      * @param set validates and stores a value, and returns the stored form
+     * @param runtime whether {@code setParameter} can change it
+     * @param ignored whether its value has no effect
+     * @param listed whether {@code getParameter: "*"} returns it
      */
-    public record Parameter(String name, Supplier<BsonValue> get, UnaryOperator<BsonValue> set) {
-        /** Creates a read-only parameter. */
+    public record Parameter(
+            String name,
+            Supplier<BsonValue> get,
+            UnaryOperator<BsonValue> set,
+            boolean runtime,
+            boolean ignored,
+            BooleanSupplier listed) {
+        public Parameter(String name, Supplier<BsonValue> get, UnaryOperator<BsonValue> set) {
+            this(name, get, set, true, false, () -> true);
+        }
+
+        /** Creates a parameter that accepts only the value that it has. */
         public static Parameter fixed(String name, BsonValue value) {
-            return new Parameter(name, () -> value, ignored -> {
-                throw ILLEGAL_OPERATION.because("not allowed to change [%s] at runtime", name);
-            });
+            return new Parameter(
+                    name,
+                    () -> value,
+                    wanted -> {
+                        if (!areEqual(wanted, value)) {
+                            throw ILLEGAL_OPERATION.because("not allowed to change [%s] at runtime", name);
+                        }
+                        return value;
+                    },
+                    false,
+                    false,
+                    () -> true);
         }
 
         /** Creates a flag that accepts only the value that the process was started with. */
         public static Parameter atStartup(String name, boolean value) {
-            return flag(name, value, wanted -> {
-                if (wanted != value) {
-                    throw ILLEGAL_OPERATION.because("not allowed to change [%s] at runtime", name);
-                }
-            });
+            return fixed(name, BsonBoolean.valueOf(value));
         }
 
         /** Creates a number that is accepted for MongoDB's tools, with a warning. */
-        public static Parameter withoutEffect(String name, long initial, long min, long max, String reason) {
-            return number(name, initial, min, max, _ -> warnWithoutEffect(name, reason));
+        public static Parameter withoutEffect(String name, long initial, long min, long max) {
+            return number(name, initial, min, max, _ -> {}).asIgnored();
+        }
+
+        private Parameter asIgnored() {
+            return new Parameter(name, get, set, runtime, true, listed);
         }
 
         /** Creates an integer parameter with bounds. */
@@ -89,6 +116,7 @@ public final class Parameters {
         }
     }
 
+    private static final BsonInt32 MAX_DEPTH = new BsonInt32(180);
     private static final Logger LOG = LoggerFactory.getLogger("COMMAND");
 
     private final Map<String, Parameter> byName = new TreeMap<>();
@@ -116,11 +144,12 @@ public final class Parameters {
         return new Parameters(byName.values(), values);
     }
 
-    /** Applies the startup values and logs unknown names. */
-    void start() {
+    /** Adds MongoDB's other parameters for a program, applies the startup values and logs unknown names. */
+    void start(String program) {
+        UnimplementedParameters.of(program).forEach(parameter -> byName.putIfAbsent(parameter.name(), parameter));
         given.forEach((name, text) -> {
             if (byName.containsKey(name)) {
-                BsonValue unused = set(name, value(text));
+                BsonValue unused = store(byName.get(name), value(text));
             } else {
                 LogEvent.log(LOG.atWarn(), 20_000_071, "Ignoring unknown --setParameter {name}", name);
             }
@@ -131,9 +160,29 @@ public final class Parameters {
         if (text.matches("-?\\d{1,18}")) {
             return new BsonInt64(Long.parseLong(text));
         }
+        if (text.matches("-?\\d*\\.\\d+")) {
+            return new BsonDouble(Double.parseDouble(text));
+        }
+        if (text.startsWith("{") || text.startsWith("[")) {
+            try {
+                return BsonDocument.parse("{v: " + text + "}").get("v");
+            } catch (JsonParseException | BsonInvalidOperationException e) {
+                throw BAD_VALUE.because("The --setParameter value %s is not valid JSON: %s", text, e.getMessage());
+            }
+        }
         return text.equals("true") || text.equals("false")
                 ? BsonBoolean.valueOf(Boolean.parseBoolean(text))
                 : new BsonString(text);
+    }
+
+    /** Compares numbers of any type by value, and with booleans as 0 and 1. */
+    static boolean areEqual(BsonValue given, BsonValue current) {
+        if (given.isNumber() && current.isBoolean()) {
+            return (given.asNumber().doubleValue() != 0) == current.asBoolean().getValue();
+        }
+        return given.isNumber() && current.isNumber()
+                ? given.asNumber().doubleValue() == current.asNumber().doubleValue()
+                : given.equals(current);
     }
 
     /** The parameters that members and routers share. */
@@ -141,34 +190,44 @@ public final class Parameters {
         return List.of(
                 Parameter.fixed("enableTestCommands", BsonBoolean.FALSE),
                 Parameter.fixed("featureCompatibilityVersion", new BsonDocument("version", new BsonString("8.0"))),
-                Parameter.fixed("maxBSONDepth", new BsonInt32(180)),
-                Parameter.flag("quiet", false, _ -> warnWithoutEffect("quiet", "use the log verbosity settings")),
+                new Parameter("maxBSONDepth", () -> MAX_DEPTH, _ -> MAX_DEPTH, false, true, () -> true),
+                Parameter.flag("quiet", false, _ -> {}).asIgnored(),
                 Parameter.fixed("requireApiVersion", BsonBoolean.FALSE));
     }
 
-    Optional<BsonValue> get(String name) {
-        return Optional.ofNullable(byName.get(name))
-                .map(parameter -> parameter.get().get());
+    Optional<Parameter> find(String name) {
+        return Optional.ofNullable(byName.get(name));
     }
 
-    /** Sets a parameter and returns its previous value. */
+    /** Sets a parameter at runtime and returns its previous value. */
     BsonValue set(String name, BsonValue value) {
-        Parameter parameter = byName.get(name);
-        if (parameter == null) {
-            throw INVALID_OPTIONS.because(
-                    "attempted to set unrecognized parameter [%s], use help:true to see options ", name);
+        Parameter parameter = find(name)
+                .orElseThrow(() -> INVALID_OPTIONS.because(
+                        "attempted to set unrecognized parameter [%s], use help:true to see options ", name));
+        if (!parameter.runtime() && !areEqual(value, parameter.get().get())) {
+            throw ILLEGAL_OPERATION.because("not allowed to change [%s] at runtime", name);
         }
+        return store(parameter, value);
+    }
+
+    private static BsonValue store(Parameter parameter, BsonValue value) {
+        String name = parameter.name();
         BsonValue before = parameter.get().get();
         BsonValue stored = parameter.set().apply(value);
         LogEvent.log(LOG.atInfo(), 20_000_070, "Parameter {name} is now {stored}, was {before}", name, stored, before);
+        if (parameter.ignored()) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_001_006,
+                    "Parameter {name} has no effect: {reason}",
+                    name,
+                    "see docs/ignored-options.md");
+        }
         return before;
     }
 
-    Collection<Parameter> all() {
-        return byName.values();
-    }
-
-    private static void warnWithoutEffect(String name, String reason) {
-        LogEvent.log(LOG.atWarn(), 20_001_006, "Parameter {name} has no effect: {reason}", name, reason);
+    /** Returns the parameters that {@code getParameter: "*"} lists. */
+    Stream<Parameter> listed() {
+        return byName.values().stream().filter(parameter -> parameter.listed().getAsBoolean());
     }
 }

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import org.bson.BsonDocument;
+import org.bson.Document;
 
 /**
  * The open cursors of a process, limited in number, memory and idle time. A cursor serves one request at a time. Thread-safe.
@@ -44,6 +47,8 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     private final Clock clock;
     private final Ids ids;
     private final Map<Long, Entry> open = new ConcurrentHashMap<>();
+    private final LongAdder totalOpened = new LongAdder();
+    private final LongAdder timedOut = new LongAdder();
     private volatile Duration idle;
     private volatile boolean closed;
 
@@ -68,6 +73,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             boolean single,
             boolean noTimeout,
             Operation operation) {
+        totalOpened.increment();
         boolean keep = false;
         try {
             boolean ended = cursor.fill(batch.chargedTo(operation, single), operation);
@@ -172,10 +178,10 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     @Override
     public void closeIdle() {
         long now = clock.nanos();
-        killIf(entry -> !entry.noTimeout && entry.user == null && now - entry.usedAt > idle.toNanos());
+        timedOut.add(killIf(entry -> !entry.noTimeout && entry.user == null && now - entry.usedAt > idle.toNanos()));
     }
 
-    private void killIf(Predicate<Entry> which) {
+    private int killIf(Predicate<Entry> which) {
         List<Long> found = new ArrayList<>();
         open.forEach((id, entry) -> {
             if (which.test(entry)) {
@@ -183,6 +189,24 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             }
         });
         found.forEach(this::kill);
+        return found.size();
+    }
+
+    /** Returns {@code serverStatus.metrics.cursor}. */
+    public BsonDocument metrics() {
+        Document current = new Document("total", (long) open.size())
+                .append(
+                        "noTimeout",
+                        open.values().stream().filter(entry -> entry.noTimeout).count())
+                .append(
+                        "pinned",
+                        open.values().stream()
+                                .filter(entry -> entry.user != null)
+                                .count());
+        return new Document("timedOut", timedOut.sum())
+                .append("totalOpened", totalOpened.sum())
+                .append("open", current)
+                .toBsonDocument();
     }
 
     public int count() {

@@ -80,7 +80,7 @@ final class Concerns {
     private static void checkFields(RawDocument concern, String name, Set<String> known) {
         RawCursor field = concern.cursor();
         while (field.next()) {
-            if (!known.contains(field.name())) {
+            if (!known.contains(field.name()) && !InternalOptions.accept(name, field.name(), field.value())) {
                 throw IDL_UNKNOWN_FIELD.because("BSON field '%s.%s' is an unknown field.", name, field.name());
             }
         }

@@ -55,6 +55,18 @@ public final class Fields {
             "$configTime",
             "$topologyTime",
             "clientOperationKey",
+            "$configServerState",
+            "$oplogQueryData",
+            "$queryOptions",
+            "$replData",
+            "coordinator",
+            "expectPrefix",
+            "maxTimeMSOpOnly",
+            "mayBypassWriteBlocking",
+            "requestGossipRoutingCache",
+            "startOrContinueTransaction",
+            "txnRetryCounter",
+            "usesDefaultMaxTimeMS",
             "help",
             "rawData",
             "databaseVersion",
@@ -418,7 +430,10 @@ public final class Fields {
             if (again) {
                 throw IDL_DUPLICATE_FIELD.because("BSON field '%s.%s' is a duplicate field", command, name);
             }
-            if (!lenient && !taken.get(i) && !GENERIC.contains(name)) {
+            if (!lenient
+                    && !taken.get(i)
+                    && !GENERIC.contains(name)
+                    && !InternalOptions.accept(command, name, elements.get(i).value())) {
                 throw IDL_UNKNOWN_FIELD.because("BSON field '%s.%s' is an unknown field.", command, name);
             }
         }

@@ -41,6 +41,13 @@ public final class CollectionUuid {
                 : Optional.empty();
     }
 
+    /** Returns the UUID that a {@code find} or {@code aggregate} expects. */
+    public static Optional<UUID> ofRead(Operation operation) {
+        return operation.command().equals("find") || operation.command().equals("aggregate")
+                ? of(operation)
+                : Optional.empty();
+    }
+
     /** Adds the operation's option, if it has one, to an internal command. */
     public static BsonDocument forward(Operation operation, BsonDocument command) {
         of(operation).ifPresent(uuid -> command.put(FIELD, new BsonBinary(uuid)));

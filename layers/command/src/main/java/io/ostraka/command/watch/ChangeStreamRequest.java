@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.dispatch.InternalOptions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import java.util.Map;
@@ -99,6 +100,9 @@ public record ChangeStreamRequest(
                 case "showExpandedEvents" -> expanded = flag(option.getKey(), value);
                 case "allChangesForCluster" -> all = flag(option.getKey(), value);
                 default -> {
+                    if (InternalOptions.accept("$changeStream", option.getKey(), value)) {
+                        continue;
+                    }
                     if (!ofCluster || !option.getKey().equals(SHARD) || !value.isString()) {
                         throw IDL_UNKNOWN_FIELD.because(
                                 "BSON field '$changeStream.%s' is an unknown field.", option.getKey());

@@ -36,7 +36,9 @@ public enum DataFormat {
     /** A global index can be hidden or have {@code prepareUnique}. */
     GLOBAL_INDEX_COLL_MOD(7),
     /** Shards can check a resharding whose unique indexes are not global yet. */
-    GLOBAL_INDEXES_FOR_RESHARDING(7);
+    GLOBAL_INDEXES_FOR_RESHARDING(7),
+    /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
+    INERT_INDEX_OPTIONS(7);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -57,7 +57,7 @@ public final class TtlMonitor implements Runnable {
                 boolean rescheduled =
                         operation.waitFor(schedule.change(), schedule.pause().toNanos());
                 if (!rescheduled && schedule.isOn()) {
-                    var _ = expire();
+                    schedule.countPass(expire());
                 }
             } catch (CommandException over) {
                 LOG.debug("documents expire no more here: {}", over.getMessage());

@@ -2,14 +2,18 @@ package io.ostraka.node.expiry;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
-/** The runtime settings of the TTL monitor. Thread-safe. */
+/** The runtime settings and counters of the TTL monitor. Thread-safe. */
 @NullMarked
 public final class TtlSchedule {
     /** MongoDB's default interval between passes. */
     public static final Duration PAUSE = Duration.ofSeconds(60);
 
+    private long passes;
+    private long deletedDocuments;
     private boolean on = true;
     private Duration pause;
     private CompletableFuture<Void> change = new CompletableFuture<>();
@@ -41,6 +45,17 @@ public final class TtlSchedule {
             change = new CompletableFuture<>();
         }
         told.complete(null);
+    }
+
+    synchronized void countPass(long deleted) {
+        passes++;
+        deletedDocuments += deleted;
+    }
+
+    /** Returns {@code serverStatus.metrics.ttl}. */
+    public synchronized BsonDocument metrics() {
+        return new BsonDocument("deletedDocuments", new BsonInt64(deletedDocuments))
+                .append("passes", new BsonInt64(passes));
     }
 
     /** Completed when the pause changes. */

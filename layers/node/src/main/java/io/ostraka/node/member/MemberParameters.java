@@ -20,6 +20,7 @@ public final class MemberParameters {
 
     private volatile long orphanDelayMillis;
     private volatile long rangeDeleterDelayMillis;
+    private volatile int rangeDeleterBatchSize;
 
     /** How long orphaned documents stay after a migration. */
     public long orphanDelayMillis() {
@@ -34,11 +35,16 @@ public final class MemberParameters {
         return rangeDeleterDelayMillis;
     }
 
+    /** The most documents in a batch of a range deletion; 0 leaves the size to the range deleter. */
+    public int rangeDeleterBatchSize() {
+        return rangeDeleterBatchSize;
+    }
+
     long historySeconds() {
         return historySeconds;
     }
 
-    TtlSchedule expiry() {
+    public TtlSchedule expiry() {
         return expiry;
     }
 
@@ -76,13 +82,10 @@ public final class MemberParameters {
                         0,
                         Integer.MAX_VALUE,
                         millis -> rangeDeleterDelayMillis = millis),
-                Parameter.withoutEffect("syncdelay", 60, 0, 3_600, "every write is synced before it is acknowledged"),
-                Parameter.withoutEffect(
-                        "maxIndexBuildMemoryUsageMegabytes",
-                        200,
-                        50,
-                        Integer.MAX_VALUE,
-                        "an index build sorts in less than 50 MB"),
+                Parameter.number(
+                        "rangeDeleterBatchSize", 0, 0, Integer.MAX_VALUE, size -> rangeDeleterBatchSize = (int) size),
+                Parameter.withoutEffect("syncdelay", 60, 0, 3_600),
+                Parameter.withoutEffect("maxIndexBuildMemoryUsageMegabytes", 200, 50, Integer.MAX_VALUE),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
 /** Reads key patterns and entries of {@code createIndexes}; refuses what no index can be. */
@@ -31,8 +33,16 @@ final class IndexParser {
     static final int FIELDS_MAX = 32;
 
     /** Accepted options that do not change a local index. The config servers handle {@code global}. */
-    private static final Set<String> WITHOUT_EFFECT =
-            Set.of("background", "ns", "clustered", "dropDups", "storageEngine", "global");
+    private static final Set<String> WITHOUT_EFFECT = Set.of(
+            "background",
+            "ns",
+            "clustered",
+            "dropDups",
+            "storageEngine",
+            "global",
+            "bucketSize",
+            "originalSpec",
+            "_id");
 
     /** Options of all kinds of indexes. */
     private static final Set<String> OF_ALL = Set.of(
@@ -170,7 +180,7 @@ final class IndexParser {
                 case "hidden" -> hidden = flag(text, value);
                 // On a listed clustered index it repeats an option of the collection.
                 case "expireAfterSeconds" ->
-                    expire = isId(fields) && spec.find("clustered") != null
+                    expire = (isId(fields) && spec.find("clustered") != null) || ignoresExpiry(fields)
                             ? OptionalLong.empty()
                             : OptionalLong.of(expire(value, fields));
                 case "partialFilterExpression" -> partial = Optional.of(partial(option));
@@ -206,7 +216,15 @@ final class IndexParser {
                 partial,
                 collation,
                 method,
-                listedOptions(spec, method)));
+                listedOptions(spec, fields, method)));
+    }
+
+    /** MongoDB accepts an expiry on a text or geospatial index, and never deletes by it. */
+    private static boolean ignoresExpiry(List<IndexField> fields) {
+        return fields.size() == 1
+                && fields.getFirst().isDerived()
+                && (fields.getFirst().kind() == IndexField.Kind.TEXT
+                        || !fields.getFirst().isWildcard());
     }
 
     private static boolean isId(List<IndexField> fields) {
@@ -345,7 +363,7 @@ final class IndexParser {
         return Collation.parse(value.asDocument());
     }
 
-    private static RawDocument listedOptions(RawDocument spec, AccessMethod method) {
+    private static RawDocument listedOptions(RawDocument spec, List<IndexField> fields, AccessMethod method) {
         RawBuilder listed = new RawBuilder(32);
         BsonValue background = spec.get("background");
         if (background != null && (background.isBoolean() || Values.isNumber(background))) {
@@ -366,6 +384,34 @@ final class IndexParser {
                 listed.put("max", planar.max());
             }
         }
+        if (!(method instanceof AccessMethod.Text)) {
+            copy(spec, listed, BsonValue::isString, "default_language", "language_override");
+        }
+        if (method instanceof AccessMethod.Sphere) {
+            copy(spec, listed, BsonValue::isNumber, "coarsestIndexedLevel", "finestIndexedLevel");
+        }
+        if (spec.get("bucketSize") instanceof BsonNumber size) {
+            listed.put("bucketSize", size.doubleValue());
+        }
+        if (ignoresExpiry(fields) && spec.find("expireAfterSeconds") != null) {
+            listed.put("expireAfterSeconds", (int) expire(spec.get("expireAfterSeconds"), fields));
+        }
+        if (spec.get("storageEngine") instanceof BsonDocument engines) {
+            BsonDocument others = engines.clone();
+            others.remove("ostraka"); // The config servers keep and list whether an index is global.
+            if (!others.isEmpty()) {
+                listed.put("storageEngine", others);
+            }
+        }
         return listed.build();
+    }
+
+    private static void copy(RawDocument spec, RawBuilder listed, Predicate<BsonValue> valid, String... names) {
+        for (String name : names) {
+            BsonValue value = spec.get(name);
+            if (value != null && valid.test(value)) {
+                listed.put(name, value);
+            }
+        }
     }
 }

@@ -40,7 +40,8 @@ import org.bson.BsonValue;
 
 /** Reads the stages that write: {@code $out} and {@code $merge}. */
 final class OutputParser {
-    private static final Set<String> MERGE_FIELDS = Set.of("into", "on", "let", "whenMatched", "whenNotMatched");
+    private static final Set<String> MERGE_FIELDS =
+            Set.of("into", "on", "let", "whenMatched", "whenNotMatched", "targetCollectionVersion");
 
     private OutputParser() {}
 

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -42,6 +43,11 @@ public final class StaleRetry {
      */
     public <T> T run(Namespace namespace, Operation operation, Function<Routing, T> attempt) {
         Routing routing = cache.get(namespace, operation);
+        if (routing.isNowhere()
+                && namespace.database().equals(operation.database())
+                && CollectionUuid.ofRead(operation).isPresent()) {
+            CollectionUuid.checkMissingDatabase(operation, namespace);
+        }
         Optional<BsonTimestamp> snapshot = SnapshotTime.of(operation);
         for (int tried = 1; ; tried++) {
             if (snapshot.isPresent() && cache.needsPast(routing, snapshot.get())) {

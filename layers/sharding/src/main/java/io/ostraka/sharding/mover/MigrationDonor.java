@@ -232,6 +232,9 @@ final class MigrationDonor {
                         evaluation -> {
                             check(evaluation);
                             BsonDocument row = MoveRows.of(plan.id(), plan.namespace(), plan.uuid(), range)
+                                    .append(
+                                            MoveRows.BOUNDS,
+                                            new BsonDocument("min", plan.min()).append("max", plan.max()))
                                     .append("state", MigrationDonorState.FOLLOWING.toBson())
                                     .append(
                                             "t0",

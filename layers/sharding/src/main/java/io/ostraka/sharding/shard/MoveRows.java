@@ -3,8 +3,10 @@ package io.ostraka.sharding.shard;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.change.DocumentSum;
+import java.util.List;
 import java.util.UUID;
 import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -17,7 +19,23 @@ public final class MoveRows {
     /** Ranges to clean up: {@code {_id, ns, uuid, min, max, notBefore}}. */
     public static final Namespace RANGE_DELETIONS = new Namespace("config", "rangeDeletions");
 
+    /** The bounds as documents, for people. Tasks of earlier releases and of aborted migrations lack them. */
+    public static final String BOUNDS = "range";
+
     private MoveRows() {}
+
+    /** Returns the range deletion task for a migration. It repeats some fields under the names that MongoDB's tools read. */
+    static BsonDocument rangeDeletion(BsonDocument migration, long notBeforeMillis) {
+        BsonDocument task = new BsonDocument();
+        for (String name : List.of("_id", "ns", "uuid", "min", "max", BOUNDS)) {
+            if (migration.containsKey(name)) {
+                task.put(name, migration.get(name));
+            }
+        }
+        return task.append("nss", migration.get("ns"))
+                .append("collectionUuid", migration.get("uuid"))
+                .append("notBefore", new BsonDateTime(notBeforeMillis));
+    }
 
     /** The fields that say what is moved; the bounds are key bytes. */
     public static BsonDocument of(UUID plan, Namespace namespace, UUID collection, KeyRange range) {

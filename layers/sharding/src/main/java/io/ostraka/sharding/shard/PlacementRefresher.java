@@ -34,7 +34,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -332,14 +331,7 @@ public final class PlacementRefresher {
                 evaluation.disown(namespace, MoveRows.documents(row));
                 evaluation.put(
                         MoveRows.RANGE_DELETIONS,
-                        new BsonDocument("_id", row.get("_id"))
-                                .append("ns", row.get("ns"))
-                                .append("uuid", row.get("uuid"))
-                                .append("min", row.get("min"))
-                                .append("max", row.get("max"))
-                                .append(
-                                        "notBefore",
-                                        new BsonDateTime(clock.wallMillis() + orphanDelayMillis.getAsLong())));
+                        MoveRows.rangeDeletion(row, clock.wallMillis() + orphanDelayMillis.getAsLong()));
                 left = left.release(range);
             }
             return left;

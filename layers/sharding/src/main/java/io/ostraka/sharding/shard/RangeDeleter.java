@@ -30,10 +30,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +64,7 @@ public final class RangeDeleter implements AutoCloseable {
     private final ClientLoad load;
     private final Loop loop;
     private volatile LongSupplier batchDelayMillis = () -> 0;
+    private volatile IntSupplier maxBatchSize = () -> 0;
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
 
@@ -91,6 +92,11 @@ public final class RangeDeleter implements AutoCloseable {
     /** Sets the least pause between batches, unless an operation waits for the deletion. */
     public void delayBatchesBy(LongSupplier millis) {
         batchDelayMillis = millis;
+    }
+
+    /** Sets the most documents in a batch; 0 means no limit besides the deleter's own. */
+    public void limitBatchesTo(IntSupplier documents) {
+        maxBatchSize = documents;
     }
 
     public void start() {
@@ -122,8 +128,7 @@ public final class RangeDeleter implements AutoCloseable {
 
     /** Notes that what came for a plan is to be cleaned up at once. */
     public void schedule(UUID plan, Namespace namespace, UUID collection, KeyRange range) {
-        BsonDocument row = MoveRows.of(plan, namespace, collection, range)
-                .append("notBefore", new BsonDateTime(clock.wallMillis()));
+        BsonDocument row = MoveRows.rangeDeletion(MoveRows.of(plan, namespace, collection, range), clock.wallMillis());
         atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
             evaluation.put(MoveRows.RANGE_DELETIONS, row);
             return null;
@@ -335,10 +340,9 @@ public final class RangeDeleter implements AutoCloseable {
     /** Returns a number of documents that rarely exceeds the size of one deletion. */
     private int batchSize(Totals totals) {
         long mean = Math.max(1, totals.bytes() / Math.max(1, totals.documents()));
-        return Math.clamp(
-                OrphanDeleter.BATCH_BYTES / 2 / mean,
-                1,
-                load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch);
+        int own = load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
+        int configured = maxBatchSize.getAsInt();
+        return Math.clamp(OrphanDeleter.BATCH_BYTES / 2 / mean, 1, configured == 0 ? own : Math.min(own, configured));
     }
 
     private OrphanDeleter.Deletion delete(BsonDocument row, Batch batch) {

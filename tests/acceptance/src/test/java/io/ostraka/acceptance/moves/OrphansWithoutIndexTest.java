@@ -33,7 +33,11 @@ class OrphansWithoutIndexTest {
             admin.run(String.format(Locale.ROOT, move, 1 - donor));
             data.dropIndex("k_hashed");
             try (MongoClient shard = MongoClients.create(cluster.shardConnectionString(donor))) {
-                assertThat(new Admin(shard).config("rangeDeletions").find()).hasSize(1);
+                assertThat(new Admin(shard)
+                                .config("rangeDeletions")
+                                .find(Document.parse(
+                                        "{nss: 'd.c', 'range.min.k': 0, collectionUuid: {$type: 'binData'}}")))
+                        .hasSize(1);
                 new Admin(shard).run("{cleanupOrphaned: 'd.c'}");
             }
             assertThat(data.deleteMany(new Document()).getDeletedCount()).isEqualTo(7_000);

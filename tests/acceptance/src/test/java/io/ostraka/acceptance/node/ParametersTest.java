@@ -56,6 +56,47 @@ class ParametersTest {
     }
 
     @Test
+    void otherParametersOfMongoDbAreIgnoredUnlessThatIsUnsafe() {
+        assertThat(set("chunkMigrationConcurrency", 4)).containsEntry("was", 1).containsKey("note");
+        assertThat(admin("{getParameter: {showDetails: true}, chunkMigrationConcurrency: 1}")
+                        .get("chunkMigrationConcurrency", Document.class))
+                .containsEntry("value", 4)
+                .containsEntry("ignored", true);
+        assertThat(admin("{getParameter: '*'}"))
+                .containsKey("chunkMigrationConcurrency")
+                .doesNotContainKey("migrateCloneInsertionBatchDelayMS");
+        assertThat(set("rangeDeleterBatchSize", 10)).doesNotContainKey("note");
+        fails(() -> set("chunkMigrationConcurrency", "four"), 2);
+        fails(() -> set("replWriterThreadCount", 3), 20);
+        fails(() -> set("clusterIpSourceAllowlist", List.of("10.0.0.0/8")), 2);
+        assertThat(set("redactClientLogData", false)).containsEntry("was", false);
+        fails(() -> set("noSuchParameter", 1), 72);
+    }
+
+    @Test
+    void metricsCountDocuments() {
+        things.insertMany(IntStream.range(0, 10)
+                .mapToObj(i -> new Document("_id", i).append("n", i % 2))
+                .toList());
+        assertThat(things.find().sort(new Document("n", 1)).batchSize(3).into(new ArrayList<>()))
+                .hasSize(10);
+        things.updateMany(Document.parse("{n: 1}"), Document.parse("{$set: {m: 1}}"));
+        things.deleteMany(Document.parse("{_id: {$lt: 2}}"));
+        things.findOneAndDelete(Document.parse("{_id: 9}"));
+
+        Document metrics = admin("{serverStatus: 1}").get("metrics", Document.class);
+        assertThat(metrics.get("document", Document.class))
+                .containsEntry("inserted", 10L)
+                .containsEntry("returned", 11L)
+                .containsEntry("updated", 5L)
+                .containsEntry("deleted", 3L);
+        assertThat(metrics.get("queryExecutor", Document.class))
+                .containsEntry("scannedObjects", 23L)
+                .containsEntry("collectionScans", new Document("total", 2L));
+        assertThat(metrics.get("operation", Document.class)).containsEntry("scanAndOrder", 1L);
+    }
+
+    @Test
     void queriesWithoutAnIndexAreRefused() {
         things.insertMany(List.of(new Document("_id", 1).append("n", 1), new Document("_id", 2).append("n", 2)));
         things.createIndex(new Document("n", 1));

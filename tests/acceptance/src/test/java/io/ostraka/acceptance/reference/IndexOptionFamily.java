@@ -83,11 +83,6 @@ final class IndexOptionFamily implements Family {
         if (hidden) {
             return Optional.of("Creating a hidden index again");
         }
-        return Optional.of("Options that cannot take effect")
-                .filter(_ -> difference
-                        .ostraka()
-                        .messages()
-                        .toString()
-                        .contains("does not support the 'expireAfterSeconds'"));
+        return Optional.empty();
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.structure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.Modules;
+import io.ostraka.command.dispatch.InternalOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class IgnoredOptionsTest {
 
     @Test
     void everyIgnoredOptionIsDocumented() throws IOException {
-        Set<String> options = new TreeSet<>();
+        Set<String> options = new TreeSet<>(InternalOptions.names());
         for (String module : List.of("command", "node", "router", "sharding")) {
             try (Stream<Path> files = Files.walk(Path.of(Modules.directory(module), "src", "main", "java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {

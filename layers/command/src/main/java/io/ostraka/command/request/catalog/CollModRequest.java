@@ -55,7 +55,8 @@ public record CollModRequest(
             Optional<Boolean> hidden,
             OptionalLong expireAfterSeconds,
             Optional<Boolean> prepareUnique,
-            boolean unique) {
+            boolean unique,
+            boolean forceNonUnique) {
         private static Index parse(Fields fields) {
             Optional<String> name = fields.string("name");
             Optional<RawDocument> pattern = fields.document("keyPattern");
@@ -71,15 +72,23 @@ public record CollModRequest(
                     flag(fields, "hidden"),
                     seconds(fields),
                     flag(fields, "prepareUnique"),
-                    fields.bool("unique", false));
+                    fields.bool("unique", false),
+                    fields.bool("forceNonUnique", false));
+            if (fields.has("forceNonUnique") && !index.forceNonUnique) {
+                throw BAD_VALUE.because("collMod does not support {forceNonUnique: false}");
+            }
+            if (index.forceNonUnique && (index.unique || index.prepareUnique.isPresent())) {
+                throw INVALID_OPTIONS.because("collMod cannot combine forceNonUnique with unique or prepareUnique");
+            }
             if (fields.has("unique") && !index.unique) {
-                throw BAD_VALUE.because("collMod does not support converting an index to non-unique: {unique: false}");
+                throw BAD_VALUE.because("collMod does not support {unique: false}; use {forceNonUnique: true}");
             }
             fields.refuseUnknown();
             if (index.hidden.isEmpty()
                     && index.expireAfterSeconds.isEmpty()
                     && index.prepareUnique.isEmpty()
-                    && !index.unique) {
+                    && !index.unique
+                    && !index.forceNonUnique) {
                 throw INVALID_OPTIONS.because("no expireAfterSeconds, hidden, unique, or prepareUnique field");
             }
             return index;

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * The arguments of {@code validateDBMetadata}.
  *
  * <pre>
- * { validateDBMetadata: 1, db?, collections?: [ … ], apiParameters: { version: "1", strict, deprecationErrors } }
+ * { validateDBMetadata: 1, db?, collection?, collections?: [ … ], apiParameters: { version: "1", strict, deprecationErrors } }
  *   →  { apiVersionErrors: [ { ns, code, codeName, errmsg }, … ] }
  * </pre>
  *
@@ -42,7 +42,7 @@ public record ValidateMetadataRequest(Optional<String> asked, Set<String> collec
                         ? fields.array("collections").stream()
                                 .map(name -> name.isString() ? name.asString().getValue() : "")
                                 .collect(Collectors.toSet())
-                        : Set.of(),
+                        : fields.string("collection").map(Set::of).orElse(Set.of()),
                 strict);
     }
 }

@@ -8,9 +8,12 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +62,12 @@ public record AggregateRequest(
 
         IgnoredOptions.accept(fields, "isMapReduceCommand");
         fields.raw("querySettings");
+        if (CollectionUuid.parse(fields).isPresent()
+                && (collection.isEmpty() || RetryLabels.opensChangeStream(fields.body()))) {
+            throw ErrorCode.location(
+                    4928900,
+                    "collectionUUID is not supported for a change stream or an aggregation without a collection");
+        }
         IgnoredOptions.accept(fields, "includeQueryStatsMetrics");
         List<RawDocument> pipeline = fields.requiredDocuments("pipeline");
         PipelineTarget.check(pipeline, fields.database(), collection);

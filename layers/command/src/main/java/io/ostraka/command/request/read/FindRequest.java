@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -58,6 +59,7 @@ public record FindRequest(
         IgnoredOptions.accept(fields, "term");
 
         fields.raw("querySettings");
+        CollectionUuid.parse(fields);
         IgnoredOptions.accept(fields, "includeQueryStatsMetrics");
         return new FindRequest(
                 fields.database(),

@@ -37,7 +37,7 @@ import org.bson.BsonInt64;
  * Implements {@code collMod}.
  *
  * <pre>
- * { collMod: name, validator?, validationLevel?, validationAction?, cappedSize?, cappedMax?, changeStreamPreAndPostImages?: { enabled }, index: { name | keyPattern, hidden?, expireAfterSeconds?, prepareUnique?, unique? }?,
+ * { collMod: name, validator?, validationLevel?, validationAction?, cappedSize?, cappedMax?, changeStreamPreAndPostImages?: { enabled }, index: { name | keyPattern, hidden?, expireAfterSeconds?, prepareUnique?, unique?, forceNonUnique? }?,
  *   expireAfterSeconds?, timeseries?, dryRun? }
  * { collMod: view, viewOn: name, pipeline: [ … ] }
  *   →  { hidden_old?, hidden_new?, expireAfterSeconds_old?, expireAfterSeconds_new? }
@@ -211,6 +211,10 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
         }
         if (change.expireAfterSeconds().isPresent()) {
 
+            if (!before.isOrdered()) {
+                throw INVALID_OPTIONS.because(
+                        "The text, geospatial or wildcard index '%s' cannot expire documents", before.name());
+            }
             if (before.isId() || before.fields().size() > 1) {
                 throw INVALID_OPTIONS.because(
                         "TTL indexes must be single-field indexes on a field other than _id, not %s",
@@ -235,6 +239,9 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                 && (change.unique() || change.prepareUnique().orElse(false))) {
             throw INVALID_OPTIONS.because(
                     "collMod cannot make the text, geospatial or wildcard index '%s' unique", before.name());
+        }
+        if (change.forceNonUnique() && before.unique()) {
+            return before.withUniqueness(IndexDefinition.Uniqueness.NONE);
         }
         if (change.unique() && !before.unique()) {
             checkPrepared(before); // Checks that prepareUnique is still set.
@@ -274,6 +281,9 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                 .ifPresent(prepared -> reply.put(
                                 "prepareUnique_old", index.before().uniqueness() == IndexDefinition.Uniqueness.PREPARED)
                         .put("prepareUnique_new", prepared));
+        if (change.forceNonUnique() && uniquenessChanged) {
+            reply.put("forceNonUnique_new", true);
+        }
         if (change.unique() && uniquenessChanged) {
             reply.put("unique_new", true);
         }

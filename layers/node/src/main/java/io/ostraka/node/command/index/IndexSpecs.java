@@ -28,6 +28,14 @@ public final class IndexSpecs {
         List<IndexDefinition> definitions = new ArrayList<>();
         for (RawDocument spec : specs) {
             IndexDefinition definition = IndexDefinition.parse(spec);
+            for (String option : List.of("bucketSize", "expireAfterSeconds")) {
+                if (definition.listedOptions().find(option) != null
+                        && !DataFormat.INERT_INDEX_OPTIONS.isAllowedIn(formatVersion)) {
+                    throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                            "The option '%s' has no effect on this index, and storing it needs data format 7. Omit it, or finish the upgrade of this replica set.",
+                            option);
+                }
+            }
             // A definition is parsed leniently because it may be stored; a new filter gets every check.
             definition.partialFilter().ifPresent(FilterParser::parse);
             if (collection.isPresent() && spec.find("collation") == null) {

@@ -1,6 +1,7 @@
 package io.ostraka.node.command.replication;
 
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.replication.raft.RaftGroup;
@@ -9,6 +10,7 @@ import io.ostraka.storage.Family;
 import io.ostraka.storage.directory.DataFolder;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -45,6 +47,9 @@ public final class MemberSections {
                         .filter(raft -> !raft.hasEnded())
                         .map(RaftGroup::metrics)
                         .orElseGet(BsonDocument::new));
+        sections.put(
+                "metrics",
+                () -> new BsonDocument("ttl", member.parameters().expiry().metrics()));
         sections.put("scrub", member.scrubber()::status);
         return sections;
     }
@@ -66,15 +71,21 @@ public final class MemberSections {
     private static BsonDocument engine() {
         return new BsonDocument("name", new BsonString("rocksdb"))
                 .append("supportsCommittedReads", BsonBoolean.TRUE)
+                .append("supportsSnapshotReadConcern", BsonBoolean.TRUE)
                 .append("persistent", BsonBoolean.TRUE);
     }
 
     private static BsonDocument catalog(Catalog catalog) {
-        long capped = catalog.all().stream()
-                .filter(entry -> entry.capped().isPresent())
-                .count();
+
         return new BsonDocument("collections", new BsonInt32(catalog.all().size()))
-                .append("capped", new BsonInt32((int) capped));
+                .append("capped", count(catalog, entry -> entry.capped().isPresent()))
+                .append("clustered", count(catalog, CollectionEntry::isClustered))
+                .append("timeseries", count(catalog, CollectionEntry::isTimeSeries))
+                .append("views", count(catalog, CollectionEntry::isView));
+    }
+
+    private static BsonInt32 count(Catalog catalog, Predicate<CollectionEntry> test) {
+        return new BsonInt32((int) catalog.all().stream().filter(test).count());
     }
 
     private static BsonDocument rocksdb(Member member) {

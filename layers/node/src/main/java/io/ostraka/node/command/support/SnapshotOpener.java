@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.command.transaction.SnapshotTime;
@@ -101,10 +102,21 @@ public final class SnapshotOpener {
                     "This shard has lost its global index entries in %s. Drop the index and create it again.",
                     namespace);
         }
+        checkUuid(operation, namespace, opened);
         if (operation.isAnalysis()) {
             opened.view().excludeFromSampling();
         }
         return opened;
+    }
+
+    private static void checkUuid(Operation operation, Namespace namespace, Opened opened) {
+        CollectionUuid.ofRead(operation).ifPresent(uuid -> {
+            Optional<Namespace> actual = opened.view().catalog().find(uuid).map(CollectionEntry::namespace);
+            if (!actual.equals(Optional.of(namespace))) {
+                opened.close();
+                throw CollectionUuid.mismatch(namespace, uuid, actual);
+            }
+        });
     }
 
     private static boolean isRoutedAsTracked(Operation operation) {

@@ -32,7 +32,7 @@ import org.bson.BsonString;
  *
  * <pre>
  * { configureCollectionBalancing: "db.coll", chunkSize: MiB?, defragmentCollection: bool?, enableAutoMerger: bool?,
- *   balanceByLoad: bool? } →  { }
+ *   enableBalancing: bool?, balanceByLoad: bool? } →  { }
  * { mergeAllChunksOnShard: "db.coll", shard, maxNumberOfChunksToMerge: n? }                            →  { }
  * </pre>
  *
@@ -54,6 +54,7 @@ public final class CollectionBalancingCommands {
             Optional<Double> chunkSize,
             Optional<Boolean> defragment,
             Optional<Boolean> autoMerger,
+            Optional<Boolean> balancing,
             Optional<Boolean> byLoad) {}
 
     private record MergeRequest(Namespace namespace, ShardId shard, long most) {}
@@ -87,6 +88,7 @@ public final class CollectionBalancingCommands {
                         ? Optional.of(fields.bool("defragmentCollection", false))
                         : Optional.empty(),
                 fields.has("enableAutoMerger") ? Optional.of(fields.bool("enableAutoMerger", true)) : Optional.empty(),
+                fields.value("enableBalancing").map(_ -> fields.bool("enableBalancing", true)),
                 fields.value(ShardingSettings.BALANCE_BY_LOAD)
                         .map(_ -> fields.bool(ShardingSettings.BALANCE_BY_LOAD, true)));
     }
@@ -117,6 +119,7 @@ public final class CollectionBalancingCommands {
                 }
             });
             request.autoMerger.ifPresent(on -> row.put("enableAutoMerge", BsonBoolean.valueOf(on)));
+            request.balancing.ifPresent(on -> row.put("noBalance", BsonBoolean.valueOf(!on)));
             request.byLoad.ifPresent(on -> row.put(ShardingSettings.BALANCE_BY_LOAD, BsonBoolean.valueOf(on)));
             if (request.defragment.orElse(false)) {
                 ColocationGroup.reject(services.catalog(), request.namespace, "defragment");
