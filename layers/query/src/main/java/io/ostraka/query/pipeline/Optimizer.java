@@ -67,9 +67,7 @@ final class Optimizer {
                 case Stage.Match match when match.source().isEmpty() -> {}
                 case Stage.Match match -> addMatch(result, match, variables, copyable);
                 case Stage.Skip skip when skip.count() == 0 -> {}
-                case Stage.Sort _
-                when !result.isEmpty() && result.getLast() instanceof Stage.Sort earlier && earlier.limit() == 0 ->
-                    result.set(result.size() - 1, stage);
+                case Stage.Sort _ when endsWithLeadingSort(result) -> result.set(result.size() - 1, stage);
                 case Stage.Limit _, Stage.Skip _ -> result.add(earliest(result, Optimizer::isOneToOne), stage);
 
                 default -> result.add(stage);
@@ -92,6 +90,14 @@ final class Optimizer {
         limitBeforeUnwind(result);
         dropUnusedFields(result);
         return result;
+    }
+
+    /** A later sort replaces such a sort, which would only order its ties and keep it from using an index. */
+    private static boolean endsWithLeadingSort(List<Stage> stages) {
+        return !stages.isEmpty()
+                && stages.getLast() instanceof Stage.Sort sort
+                && sort.limit() == 0
+                && stages.subList(0, stages.size() - 1).stream().allMatch(Stage.Match.class::isInstance);
     }
 
     /** Places each condition of a match as early as it can run. */

@@ -7,6 +7,7 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.bson.BsonArray;
@@ -37,7 +38,8 @@ class OptimizerTest {
         {$set: {'c.e': 1}}, {$unset: 'c.e'}, {$unwind: '$c.d'}, {$match: {'c.d': null}}, {$match: {'c.e': {$ne: 2}}},
             {$match: {$nor: [{'c.d': 2}, {a: 1, 'c.e': null}]}}, {$match: {$or: [{'c.d': 2}, {a: null}]}},
             {$match: {$expr: {$lte: ['$c.d', []]}}}, {$match: {$expr: {$eq: ['$c.d', []]}}},
-            {$unionWith: 'other'}, {$sort: {'c.d': 1}}, {$limit: 2}, {$bucketAuto: {groupBy: '$a', buckets: 2}},
+            {$redact: {$cond: [{$eq: ['$d', 2]}, '$$PRUNE', '$$DESCEND']}}, {$group: {_id: {a: '$a'}}}, {$match: {'c.0.d': 1}},
+        {$unionWith: 'other'}, {$sort: {'c.d': 1}}, {$limit: 2}, {$bucketAuto: {groupBy: '$a', buckets: 2}},
             {$graphLookup: {from: 'other', startWith: {$max: '$a'}, connectFromField: 'x', connectToField: '_id', as: 'c'}},
             {$setWindowFields: {sortBy: {a: 1}, output: {b: {$rank: {}}, c: {$shift: {output: '$_id', by: 2}}}}},
             {$sort: {a: -1}}, {$limit: 3}, {$skip: 1}, {$replaceWith: {a: '$b', c: '$a'}}, {$count: 'a'},
@@ -58,8 +60,23 @@ class OptimizerTest {
                     .toList();
             assertThat(run(Pipeline.optimized(stages, Variables.NONE)))
                     .as("%s", stages)
-                    .isEqualTo(run(Pipeline.parse(stages)));
+                    .isIn(allowedResults(stages));
         }
+    }
+
+    /** A sort need not keep the order that an earlier one gave to its ties. */
+    private static List<List<RawDocument>> allowedResults(List<RawDocument> stages) {
+        List<List<RawDocument>> results = new ArrayList<>(List.of(run(Pipeline.parse(stages))));
+        List<RawDocument> others =
+                stages.stream().filter(stage -> stage.find("$match") == null).toList();
+        if (others.size() > 1
+                && others.get(0).find("$sort") != null
+                && others.get(1).find("$sort") != null) {
+            List<RawDocument> rest = new ArrayList<>(stages);
+            rest.remove(others.getFirst());
+            results.addAll(allowedResults(rest));
+        }
+        return results;
     }
 
     @ParameterizedTest
