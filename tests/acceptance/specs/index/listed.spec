@@ -29,11 +29,15 @@ then { numIndexesBefore: 5, numIndexesAfter: 5 }
 # Options without effect are listed too.
 given inert
   { _id: 1, at: { $date: "2000-01-01T00:00:00Z" } }
-when { createIndexes: "inert", indexes: [{ key: { a: 1 }, name: "a", default_language: "english", language_override: "x", bits: 5, bucketSize: 1 }, { key: { b: 1 }, name: "b", storageEngine: { wiredTiger: { configString: "block_compressor=zlib" } } }, { key: { c: "2dsphere" }, name: "c", finestIndexedLevel: 20, coarsestIndexedLevel: 2, expireAfterSeconds: 5 }] }
+when { createIndexes: "inert", indexes: [{ key: { a: 1 }, name: "a", default_language: "english", language_override: "x", bits: 5, bucketSize: 1 }, { key: { b: 1 }, name: "b", storageEngine: { wiredTiger: { configString: "block_compressor=zlib" } } }, { key: { c: "2dsphere" }, name: "c", expireAfterSeconds: 5 }] }
 then { ok: 1 }
 when { listIndexes: "inert" }
 docs any order
   { v: 2, key: { _id: 1 }, name: "_id_" }
   { v: 2, key: { a: 1 }, name: "a", default_language: "english", language_override: "x", bucketSize: 1.0 }
   { v: 2, key: { b: 1 }, name: "b", storageEngine: { wiredTiger: { configString: "block_compressor=zlib" } } }
-  { v: 2, key: { c: "2dsphere" }, name: "c", coarsestIndexedLevel: 2, finestIndexedLevel: 20, expireAfterSeconds: 5, "2dsphereIndexVersion": 3 }
+  { v: 2, key: { c: "2dsphere" }, name: "c", expireAfterSeconds: 5, "2dsphereIndexVersion": 3 }
+when { createIndexes: "inert", indexes: [{ key: { d: "2dsphere" }, name: "d", finestIndexedLevel: 20, coarsestIndexedLevel: 2 }] }
+then { ok: 1 }
+pipelines
+  [{ $indexStats: {} }, { $match: { name: "d" } }, { $group: { _id: ["$spec.coarsestIndexedLevel", "$spec.finestIndexedLevel"] } }] -> [{ _id: [2, 20] }]

@@ -83,16 +83,22 @@ final class PrimaryTasks {
 
     private void followConfigAndPriorities(Operation operation) {
         PriorityTakeover takeover = new PriorityTakeover(set);
+        String logged = "";
         while (true) {
             try {
                 set.changes().followAgain(operation);
+                logged = "";
             } catch (CommandException e) {
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_004,
-                        "Reconfiguration of replica set {replicaSet} is incomplete: {reason}",
-                        member.settings().setName(),
-                        e.getMessage());
+                // A configured member may start much later.
+                if (!logged.equals(e.getMessage())) {
+                    LogEvent.log(
+                            LOG.atInfo(),
+                            20_000_004,
+                            "Reconfiguration of replica set {replicaSet} is incomplete: {reason}",
+                            member.settings().setName(),
+                            e.getMessage());
+                }
+                logged = String.valueOf(e.getMessage());
             }
             try {
                 operation.sleep(RECONFIGURATION_INTERVAL);

@@ -45,7 +45,8 @@ class AutomationTest {
         }
         try (Mongod server = new Mongod(root, "--setParameter", "strictStandalone=true", "--replSet", "rs").start()) {
             assertThatThrownBy(() -> new Admin(server.client()).run("{replSetGetStatus: 1}"))
-                    .hasMessageContaining("NotYetInitialized");
+                    .hasMessageContainingAll(
+                            "NotYetInitialized", "\"errmsg\": \"no replset config has been received\"");
             ReplicaSets.initiate(server.client(), server.address());
             assertThat(data(server.client()).countDocuments()).isOne();
         }

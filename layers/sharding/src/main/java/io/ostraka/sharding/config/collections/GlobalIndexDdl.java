@@ -125,6 +125,11 @@ final class GlobalIndexDdl {
         Optional<StoredGlobalIndex> global = collection.globalIndexes().stream()
                 .filter(index -> index.name().equals(local.name()))
                 .findFirst();
+        if (global.isPresent() && change.containsKey("forceNonUnique")) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "collMod cannot make the global index %s of %s non-unique. Drop it and create it without 'unique'.",
+                    local.name(), namespace);
+        }
         if ((change.containsKey("unique") || change.containsKey("prepareUnique"))
                 && (global.isPresent()
                         || (collection.globalUniqueIndexes().isPresent()
