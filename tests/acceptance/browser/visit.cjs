@@ -16,6 +16,12 @@ async function drag(page, label) {
   await page.getByText("Resume").click();
 }
 
+/** Clicks the first link or button with a text. */
+function click(page, name) {
+  const control = (role) => page.getByRole(role, { name, exact: true });
+  return control("link").or(control("button")).first().click();
+}
+
 withBrowser(async (browser) => {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   const errors = [];
@@ -32,12 +38,7 @@ withBrowser(async (browser) => {
   await page.goto(url);
   try {
     for (const step of steps) {
-      if (step.startsWith("click:"))
-        await page
-          .getByText(step.slice("click:".length), { exact: true })
-          .and(page.locator("a, button"))
-          .first()
-          .click();
+      if (step.startsWith("click:")) await click(page, step.slice("click:".length));
       else if (step.startsWith("drag:")) await drag(page, step.slice("drag:".length));
       else await page.getByText(step).first().waitFor();
     }

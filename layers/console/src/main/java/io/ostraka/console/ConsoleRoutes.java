@@ -21,8 +21,15 @@ import org.jspecify.annotations.NullMarked;
 /** Serves the console's files, and maps {@code /api/NAME} to the read-only command of that name. */
 @NullMarked
 final class ConsoleRoutes {
-    private static final Set<String> COMMANDS =
-            Set.of("clusterOverview", "clusterTraffic", "chunkMap", "keyHeatMap", "broadcastQueries", "shardKeyReport");
+    private static final Set<String> COMMANDS = Set.of(
+            "clusterOverview",
+            "clusterTraffic",
+            "clusterResources",
+            "clusterOperations",
+            "chunkMap",
+            "keyHeatMap",
+            "broadcastQueries",
+            "shardKeyReport");
     private static final Pattern FILE = Pattern.compile("/([a-z-]+|uPlot(?:\\.iife)?\\.min)\\.(html|css|js|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
@@ -54,15 +61,15 @@ final class ConsoleRoutes {
                 command.put(name, value);
             } else if (parameter.matches("seconds=\\d{1,9}")) {
                 command.put("seconds", Integer.valueOf(value));
-            } else if (parameter.matches("sizes=(true|false)")) {
-                command.put("sizes", Boolean.valueOf(value));
+            } else if (parameter.matches("(sizes|history)=(true|false)")) {
+                command.put(parameter.substring(0, parameter.indexOf('=')), Boolean.valueOf(value));
             } else if (parameter.matches("end=\\d{1,15}")) {
                 command.put("end", new BsonDateTime(Long.parseLong(value)));
             } else if (parameter.matches("(min|max)=.{1,20000}")) {
                 command.put(parameter.substring(0, parameter.indexOf('=')), bound(value));
             } else if (!parameter.isEmpty()) {
                 throw ErrorCode.BAD_VALUE.because(
-                        "Invalid query parameter. Expected ns=DB.COLLECTION, seconds=NUMBER, end=MILLISECONDS, min=JSON, max=JSON or sizes=true|false.");
+                        "Invalid query parameter. Expected ns=DB.COLLECTION, seconds=NUMBER, end=MILLISECONDS, min=JSON, max=JSON, sizes=true|false or history=true|false.");
             }
         }
         return command;

@@ -5,6 +5,7 @@ import io.ostraka.command.admin.FailPoints;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.admin.ProcessState;
+import io.ostraka.command.admin.ResourceHistory;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
 import io.ostraka.command.dispatch.AccessControl;
@@ -171,6 +172,8 @@ public final class Router implements AutoCloseable {
         MonitorCommands monitor =
                 new MonitorCommands(services, client, parts.process().host(), this::dispatcher);
         commands.addAll(monitor.all());
+        ResourceHistory resources = new ResourceHistory(parts.clock());
+        commands.add(resources.command());
         commands.addAll(extraCommands.apply(this::dispatcher, monitor.remedies()));
         AccessControl access = parts.access()
                 .apply(
@@ -214,6 +217,7 @@ public final class Router implements AutoCloseable {
         server.everySecond(analyzer::flush);
         server.everySecond(concerns::refreshIfExpired);
         server.everySecond(monitor.traffic()::tick);
+        server.everySecond(resources::tick);
     }
 
     private BsonTimestamp snapshotTime(Operation operation) {

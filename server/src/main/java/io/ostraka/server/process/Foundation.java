@@ -5,6 +5,7 @@ import io.ostraka.command.admin.FailPoints;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.admin.ProcessState;
+import io.ostraka.command.admin.ResourceHistory;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
 import io.ostraka.command.cursor.CursorRegistry;
@@ -211,7 +212,8 @@ final class Foundation implements AutoCloseable {
             QueryAnalyzer analyzer) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
-        CommandTable ungated = commands.and(fence.around(control.commands()));
+        ResourceHistory resources = new ResourceHistory(settings.clock());
+        CommandTable ungated = commands.and(fence.around(control.commands())).and(List.of(resources.command()));
         CommandTable own =
                 CommandTable.of(WriteConcernGate.wrap(ungated.all(), new WriteConcern(member.set(), member.views())));
         FailPoints failPoints = new FailPoints(cursors);
@@ -234,6 +236,7 @@ final class Foundation implements AutoCloseable {
                 member.parts().spill()));
         server.everySecond(sessionEnds::expire);
         server.everySecond(analyzer::flush);
+        server.everySecond(resources::tick);
         ports.serve(server::serve);
     }
 

@@ -29,6 +29,10 @@ final class ProcessMemory {
         return section.append("supported", BsonBoolean.valueOf(section.containsKey("resident")));
     }
 
+    static Optional<Long> residentBytes() {
+        return megabytes("/proc/self/status", "VmRSS").map(size -> (long) size << 20);
+    }
+
     /** The {@code memoryBudget} section of {@code serverStatus}. */
     static BsonDocument budget() {
         MemoryBudget budget = MemoryBudget.HEAP;

@@ -60,6 +60,10 @@ public final class DiagnosticSpecs {
             CommandSpec.of("clusterTraffic", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CLUSTER_OVERVIEW =
             CommandSpec.of("clusterOverview", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CLUSTER_OPERATIONS =
+            CommandSpec.of("clusterOperations", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CLUSTER_RESOURCES =
+            CommandSpec.of("clusterResources", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> KEY_HEAT_MAP = CommandSpec.of("keyHeatMap", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =
             CommandSpec.of("shardKeyReport", admin("inprog", CONTROL));

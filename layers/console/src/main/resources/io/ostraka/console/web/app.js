@@ -1,8 +1,18 @@
 import { collectionPage } from "./collection.js";
-import { overviewPage } from "./overview.js";
+import { memberPage, membersPage } from "./members.js";
+import { balancerPage, operationsPage } from "./operations.js";
+import { collectionsPage, overviewPage } from "./overview.js";
+import { queriesPage, shapePage } from "./queries.js";
 import { time } from "./view.js";
 
 const REFRESH_MILLIS = 3000;
+const SECTIONS = new Map([
+  ["collections", collectionsPage],
+  ["queries", queriesPage],
+  ["operations", operationsPage],
+  ["members", membersPage],
+  ["balancer", balancerPage],
+]);
 const pause = document.querySelector("#pause");
 let current;
 let paused = false;
@@ -12,12 +22,23 @@ async function refresh(page) {
   document.querySelector("#status").textContent = `Checked at ${time(Date.now())}`;
 }
 
+/** Returns the page of an address, its section of the navigation, and the name of what it details. */
+function route({ page, ns, member, command, filter = "" }) {
+  if (ns && command) return [shapePage({ ns, command, filter }), "queries", ns];
+  if (ns) return [collectionPage(ns), "collections", ns];
+  if (member) return [memberPage(member), "members", member];
+  return SECTIONS.has(page) ? [SECTIONS.get(page)(), page] : [overviewPage()];
+}
+
 async function navigate() {
-  const ns = new URLSearchParams(location.hash.slice(1)).get("ns");
-  const page = ns ? collectionPage(ns) : overviewPage();
+  const [page, section, detail] = route(Object.fromEntries(new URLSearchParams(location.hash.slice(1))));
   current = page;
-  document.title = `${ns ?? "Cluster"} · Ostraka`;
-  document.querySelector("#title").textContent = ns ?? "Cluster";
+  const links = [...document.querySelectorAll("nav a")];
+  const selected = links.find((link) => link.hash === (section ? `#page=${section}` : ""));
+  links.forEach((link) => (link.ariaCurrent = link === selected ? "page" : null));
+  document.title = `${detail ?? selected.textContent} · Ostraka`;
+  document.querySelector("#title").textContent = detail ?? "";
+  scrollTo(0, 0);
   document.querySelector("#status").textContent = "Loading…";
   document.querySelector("main").replaceChildren(...page.nodes);
   await refresh(page);

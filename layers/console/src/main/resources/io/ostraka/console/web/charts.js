@@ -159,10 +159,11 @@ export function heatMap(map, kind, { maximum = peak(map, kind), onZoom } = {}) {
 }
 
 export const perSecond = (rate) => `${number(rate)}/s`;
+export const bytesAxis = { incrs: Array.from({ length: 25 }, (_, power) => 2 ** (power + 20)) };
 export const micros = (value) => duration(value / 1e6);
 
 /** Draws series of the form {values, stroke, dash} over a period. A stroke may name a color of the theme. */
-export function lines(label, { start, end }, series, format, axisWidth = 64) {
+export function lines(label, { start, end }, series, format, axisOptions = {}) {
   if (!series.some(({ values }) => values.some(Boolean))) return muted("Nothing ran in this period.");
   const times = series[0].values.map((_, i, all) => start + ((i + 0.5) * (end - start)) / all.length);
   const isolated = (values) =>
@@ -184,10 +185,11 @@ export function lines(label, { start, end }, series, format, axisWidth = 64) {
     axes: [
       timeAxis(),
       axis({
-        size: axisWidth,
+        size: 64,
         space: 20,
         grid: { stroke: theme("--line"), width: 1 },
         values: (_, ticks) => ticks.map(format),
+        ...axisOptions,
       }),
     ],
   };
@@ -196,5 +198,5 @@ export function lines(label, { start, end }, series, format, axisWidth = 64) {
 
 export function shardRates(map, kind) {
   const series = map[kind].byShard.map((part) => ({ values: part.perSecond, stroke: shardColor(part.shard) }));
-  return lines(`Rate of ${kind} by shard`, map, series, perSecond, KEY_AXIS_WIDTH);
+  return lines(`Rate of ${kind} by shard`, map, series, perSecond, { size: KEY_AXIS_WIDTH });
 }

@@ -1,4 +1,5 @@
 import { heatMap, shardRates } from "./charts.js";
+import { featureCards } from "./features.js";
 import { broadcastsCard, decisionsCard, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { Panel, run } from "./panel.js";
 import { reportContent } from "./report.js";
@@ -165,9 +166,10 @@ export function collectionPage(ns) {
     refresh() {
       const overview = run("clusterOverview");
       return Promise.all([
-        findings.show(overview, ({ problems, movements }) => [
+        findings.show(overview, ({ problems, movements, collections }) => [
           problems.filter((problem) => (problem.ns ?? ns) === ns).map(problemCard),
           movementsCard(movements.filter(({ subject }) => subject === ns)),
+          featureCards(ns, collections),
         ]),
         decisions.show(overview, ({ balancerDecisions = [] }) =>
           decisionsCard(balancerDecisions.filter((decision) => decision.ns === ns)),

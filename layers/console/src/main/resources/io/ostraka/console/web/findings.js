@@ -1,4 +1,4 @@
-// The cards that both pages show.
+// The cards that several pages show.
 import {
   badge,
   bar,
@@ -13,11 +13,15 @@ import {
   number,
   push,
   row,
+  shapeLink,
   table,
   time,
 } from "./view.js";
 
 export const isCritical = ({ code }) => code === "noPrimary" || code === "memberDown";
+
+/** Names what an item concerns. The entries of a global index appear under their collection. */
+export const subject = ({ ns, globalIndex }, name = ns) => [name, globalIndex && muted(` global index ${globalIndex}`)];
 
 export function problemCard(problem) {
   return element(
@@ -44,7 +48,7 @@ export function movementsCard(movements) {
       movements.map((movement) => [
         row(
           badge(movement.kind, "good"),
-          element("h3", movement.subject),
+          element("h3", subject(movement, movement.subject)),
           muted(movement.description),
           push(progress(movement)),
         ),
@@ -59,7 +63,7 @@ export function movementsCard(movements) {
 export function decisionsCard(decisions) {
   const rows = decisions.map((decision) => [
     time(decision.time),
-    collectionLink(decision.ns),
+    subject(decision, collectionLink(decision.ns)),
     badge(decision.reason, "muted"),
     [element("p", decision.description), muted(decision.detail)],
   ]);
@@ -69,9 +73,9 @@ export function decisionsCard(decisions) {
   );
 }
 
-export function broadcastsCard(shapes) {
+export function broadcastsCard(shapes, title = "Broadcast queries") {
   const rows = shapes.map((shape) => [
-    [element("p", collectionLink(shape.ns)), element("code", `${shape.command} ${shape.filter}`)],
+    [element("p", collectionLink(shape.ns)), shapeLink(shape)],
     number(shape.count),
     duration(shape.totalMicros / 1e6),
     duration(shape.totalMicros / 1e6 / shape.count),
@@ -82,7 +86,7 @@ export function broadcastsCard(shapes) {
     ],
   ]);
   return card(
-    "Broadcast queries",
+    title,
     "costliest first, from all routers",
     table(
       ["Query shape", "Count", "Total time", "Mean", "Cause and remedy"],

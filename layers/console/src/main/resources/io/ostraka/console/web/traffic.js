@@ -1,9 +1,8 @@
 // The cards that show a clusterTraffic reply.
 import { lines, micros, perSecond } from "./charts.js";
-import { bar, card, dot, element, number, table } from "./view.js";
+import { bar, card, dot, element, number, shapeLink, table } from "./view.js";
 
 const KINDS = ["reads", "writes"];
-const MAX_SHAPES = 10;
 
 export function trafficCards(traffic) {
   const series = (measure, dash) =>
@@ -29,16 +28,14 @@ export function trafficCards(traffic) {
 }
 
 export function shapesCard(shapes) {
-  const rows = shapes
-    .slice(0, MAX_SHAPES)
-    .map((shape) => [
-      shape.ns,
-      element("code", `${shape.command} ${shape.filter}`),
-      number(shape.count),
-      micros(shape.totalMicros / shape.count),
-      micros(shape.totalMicros),
-      bar([[shape.totalMicros / shapes[0].totalMicros, "var(--reads)"]]),
-    ]);
+  const rows = shapes.map((shape) => [
+    shape.ns,
+    shapeLink(shape),
+    number(shape.count),
+    micros(shape.totalMicros / shape.count),
+    micros(shape.totalMicros),
+    bar([[shape.totalMicros / shapes[0].totalMicros, "var(--reads)"]]),
+  ]);
   return card(
     "Costliest query shapes",
     "last five to ten minutes",

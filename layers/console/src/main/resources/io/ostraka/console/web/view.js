@@ -60,7 +60,16 @@ export const dot = (background) => styled("span.dot", { background });
 export const shardName = (name) => element("span", dot(shardColor(name)), name);
 export const button = (text, onclick) => Object.assign(element("button", text), { onclick });
 export const card = (title, note, ...body) => element("section.card", row(element("h2", title), muted(note)), body);
-export const collectionLink = (ns) => Object.assign(element("a", ns), { href: `#${new URLSearchParams({ ns })}` });
+const link = (text, address) => Object.assign(element("a", text), { href: `#${new URLSearchParams(address)}` });
+export const collectionLink = (ns) => link(ns, { ns });
+export const memberLink = (member) => link(member, { member });
+export const shapeLink = ({ ns, command, filter }) =>
+  link(element("code", `${command} ${filter}`), { ns, command, filter });
+export const tile = (label, value, note, tone = "") =>
+  element("div.card", muted(label), element(`strong.${tone}`, value), muted(note));
+export const tiles = (...children) => element("div.grid.tiles", children);
+export const missingNote = (subject, hosts) =>
+  hosts.length > 0 && element("p.warning", `${subject} ${hosts.join(", ")}: unreachable, or an earlier release.`);
 export const keyPattern = (key) =>
   element(
     "code",
@@ -112,6 +121,9 @@ export function command(text) {
   return element("div.command", code, copy);
 }
 
+/** The chosen period applies to every page. */
+let period = "60";
+
 export function periodSelect(onchange) {
   const periods = {
     60: "minute",
@@ -122,5 +134,10 @@ export function periodSelect(onchange) {
     86400: "24 hours",
   };
   const options = Object.entries(periods).map(([seconds, text]) => new Option(`Last ${text}`, seconds));
-  return Object.assign(element("select", options), { ariaLabel: "Period", onchange });
+  const select = Object.assign(element("select", options), { ariaLabel: "Period", value: period });
+  select.onchange = () => {
+    period = select.value;
+    onchange();
+  };
+  return select;
 }

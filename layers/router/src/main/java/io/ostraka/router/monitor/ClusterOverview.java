@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -68,6 +69,11 @@ final class ClusterOverview {
                     load,
                     section(probe.runOnConfig("admin", new Document(FindChunksRequest.COUNT_JUMBO, 1)), "counts"));
             addBalancer();
+            CollectionFeatures.nameIndexes(
+                    probe,
+                    Stream.of(problems, movements, reply.getList("balancerDecisions", Document.class))
+                            .flatMap(List::stream)
+                            .toList());
         }
         return reply.append(
                         "routers",
@@ -118,7 +124,9 @@ final class ClusterOverview {
     private void addCollections(List<ShardId> ids, KeySamples total, BsonDocument jumbo) {
         Map<UUID, List<KeySamples.Window>> windows =
                 total.windows().stream().collect(Collectors.groupingBy(KeySamples.Window::collection));
-        List<CollectionLoad> busiestFirst = probe.shardedCollections().stream()
+        List<BsonDocument> sharded = probe.shardedCollections();
+        CollectionFeatures features = new CollectionFeatures(sharded);
+        List<CollectionLoad> busiestFirst = sharded.stream()
                 .map(stored -> new CollectionLoad(
                         stored,
                         new KeySamples(
@@ -168,6 +176,7 @@ final class ClusterOverview {
                                     .sorted()
                                     .map(id -> addRates(new Document("shard", id.name()), load.ofShard(id)))
                                     .toList()));
+            collections.getLast().putAll(features.of(collection.metadata()));
         }
         reply.append("collections", collections);
     }

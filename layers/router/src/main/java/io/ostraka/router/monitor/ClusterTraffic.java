@@ -14,14 +14,17 @@ import org.jspecify.annotations.NullMarked;
 
 /** Builds the reply of {@code clusterTraffic} from the records of all routers. */
 @NullMarked
-record ClusterTraffic(long seconds, boolean local) {
+record ClusterTraffic(long seconds, boolean local, boolean history) {
     private static final int INTERVALS = 60;
 
     /** The current second is not in the history yet. */
     private static final long DELAY_MILLIS = 1_200;
 
     static ClusterTraffic parse(Fields fields) {
-        return new ClusterTraffic(MonitorCommands.seconds("clusterTraffic", fields), fields.bool("local", false));
+        return new ClusterTraffic(
+                MonitorCommands.seconds("clusterTraffic", fields),
+                fields.bool("local", false),
+                fields.bool("history", false));
     }
 
     Document build(TrafficRecorder recorder, ClusterProbe probe, String self) {
@@ -30,31 +33,33 @@ record ClusterTraffic(long seconds, boolean local) {
         long end = probe.services.clock().wallMillis() - DELAY_MILLIS;
         Document own = new Document("reads", recorder.reads.histograms(start, step, INTERVALS))
                 .append("writes", recorder.writes.histograms(start, step, INTERVALS))
-                .append("shapes", recorder.costs.shapes());
+                .append("shapes", recorder.costs.shapes(history));
         if (local) {
             return own;
         }
         List<String> others =
                 probe.routers().stream().filter(router -> !router.equals(self)).toList();
-        List<Optional<BsonDocument>> replies = probe.parallel(
-                others,
-                router -> probe.call(
-                        router,
-                        "admin",
-                        new Document("clusterTraffic", 1)
-                                .append("seconds", seconds)
-                                .append("local", true)));
+        Document request =
+                new Document("clusterTraffic", 1).append("seconds", seconds).append("local", true);
+        if (history) {
+            // Routers of release 0.3.0 reject the field, and are then listed as missing.
+            request.append("history", true);
+        }
+        List<Optional<BsonDocument>> replies = probe.parallel(others, router -> probe.call(router, "admin", request));
         List<BsonDocument> all = Stream.concat(
                         Stream.of(own.toBsonDocument()), replies.stream().flatMap(Optional::stream))
                 .toList();
-        return new Document("start", new BsonDateTime(end - step * INTERVALS))
+        Document reply = history
+                ? new Document("historyStart", new BsonDateTime(end - QueryCosts.GENERATION_MILLIS))
+                : new Document();
+        return reply.append("start", new BsonDateTime(end - step * INTERVALS))
                 .append("end", new BsonDateTime(end))
                 .append("reads", series(all, "reads", step))
                 .append("writes", series(all, "writes", step))
                 .append(
                         "shapes",
                         MonitorCommands.costliest(all.stream()
-                                .flatMap(reply -> Replies.list(reply, "shapes").stream())
+                                .flatMap(router -> Replies.list(router, "shapes").stream())
                                 .toList()))
                 .append(
                         "missingRouters",

@@ -7,6 +7,7 @@ import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
+import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +37,14 @@ final class DataMovements {
             Map.entry("committing", "the shards to switch to the new collection"),
             Map.entry("aborting", "the shards to drop their copies"));
 
+    /** The bounds of a global index's chunks are hashes, which mean nothing to a user. */
+    private static final String ENTRIES = ", a range of its entries";
+
     private DataMovements() {}
+
+    private static boolean holdsEntries(BsonDocument item) {
+        return text(item, "ns").contains("." + GlobalIndex.ENTRIES_PREFIX);
+    }
 
     static List<Document> running(ClusterProbe probe, Collection<ReplicaSetHealth> sets) {
         Document request =
@@ -56,8 +64,10 @@ final class DataMovements {
         for (BsonDocument operation : operations) {
             if (text(operation, "desc").startsWith("moveChunk")) {
                 BsonDocument command = section(operation, "command");
-                String description = text(operation, "shard") + " → " + text(command, "toShard") + ", from "
-                        + label(section(command, "min")) + " to " + label(section(command, "max"));
+                String description = text(operation, "shard") + " → " + text(command, "toShard")
+                        + (holdsEntries(operation)
+                                ? ENTRIES
+                                : ", from " + label(section(command, "min")) + " to " + label(section(command, "max")));
                 movements.add(copying(
                         "migration",
                         operation,
@@ -113,9 +123,13 @@ final class DataMovements {
                 .append(
                         "description",
                         decision.containsKey("to")
-                                ? text(decision, "from") + " → " + text(decision, "to") + ", from ("
-                                        + label(section(decision, "min")) + ") to (" + label(section(decision, "max"))
-                                        + ")"
+                                ? text(decision, "from") + " → " + text(decision, "to")
+                                        + (holdsEntries(decision)
+                                                ? ENTRIES
+                                                : ", from ("
+                                                        + label(section(decision, "min")) + ") to ("
+                                                        + label(section(decision, "max"))
+                                                        + ")")
                                 : "No move relieves " + text(decision, "shard"))
                 .append("detail", text(decision, "detail"));
     }
@@ -157,7 +171,15 @@ final class DataMovements {
                                             ? new Document("transitionToDedicatedConfigServer", 1)
                                             : new Document("removeShard", shard)));
         }
-        String obstacle = text(probe.runOnConfig("admin", new Document("shardDrainingStatus", shard)), "obstacle");
+        BsonDocument status = probe.runOnConfig("admin", new Document("shardDrainingStatus", shard));
+        List<String> blocked = list(status, "blockers").stream()
+                .map(blocker -> text(blocker, "ns"))
+                .distinct()
+                .toList();
+        // The problems of the overview give the cause and the remedy for each collection.
+        String obstacle = blocked.isEmpty() || blocked.contains("")
+                ? text(status, "obstacle")
+                : "it cannot move " + String.join(", ", blocked);
         if (obstacle.isEmpty() && moved > 0 && left > 0) {
             drain.append("secondsLeft", drainSecondsLeft(now - started, moved, left));
         }

@@ -25,13 +25,14 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** Implements {@code clusterOverview}, {@code clusterTraffic}, {@code chunkMap}, {@code keyHeatMap} and {@code broadcastQueries}. */
+/** Implements the router commands whose replies the console shows. */
 @NullMarked
 public final class MonitorCommands {
     private static final int MAX_ATTEMPTS = 5;
@@ -87,6 +88,12 @@ public final class MonitorCommands {
                 command(
                         DiagnosticSpecs.CLUSTER_OVERVIEW.withParser(Fields::own),
                         (_, probe) -> new ClusterOverview(probe, remedies).build(host)),
+                command(
+                        DiagnosticSpecs.CLUSTER_OPERATIONS.withParser(Fields::own),
+                        (_, probe) -> ClusterOperations.build(probe, host)),
+                command(
+                        DiagnosticSpecs.CLUSTER_RESOURCES.withParser(fields -> seconds("clusterResources", fields)),
+                        (seconds, probe) -> ClusterResources.build(probe, host, seconds)),
                 command(
                         DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
                         (request, probe) ->
@@ -168,6 +175,18 @@ public final class MonitorCommands {
     private static BsonDocument sum(BsonDocument first, BsonDocument second) {
         List.of("count", "totalMicros")
                 .forEach(name -> first.put(name, new BsonInt64(number(first, name) + number(second, name))));
+        if (second.containsKey("maxMicros")) {
+            first.put("maxMicros", new BsonInt64(Math.max(number(first, "maxMicros"), number(second, "maxMicros"))));
+        }
+        for (String name : first.containsKey("counts") ? List.of("counts", "micros") : List.<String>of()) {
+            BsonArray total = first.getArray(name);
+            for (int i = 0; i < total.size(); i++) {
+                total.set(
+                        i,
+                        new BsonInt64(total.get(i).asNumber().longValue()
+                                + second.getArray(name).get(i).asNumber().longValue()));
+            }
+        }
         return first;
     }
 }

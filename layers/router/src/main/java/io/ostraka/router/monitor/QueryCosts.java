@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +23,9 @@ final class QueryCosts {
     private static final int MAX_SHAPES = 500;
     private static final int MAX_TEXT_LENGTH = 300;
     private static final int MAX_ARRAY_ELEMENTS = 10;
-    private static final long GENERATION_MILLIS = 300_000;
+    static final long GENERATION_MILLIS = 300_000;
+    private static final int SLOTS = 30;
+    private static final long SLOT_MILLIS = GENERATION_MILLIS / SLOTS;
 
     /** Beyond this many queries in a second, only slow ones and a sample of the others are recorded. */
     private static final int EXACT_PER_SECOND = 200;
@@ -30,11 +33,22 @@ final class QueryCosts {
     private static final long SLOW_NANOS = 50_000_000;
     private static final int SAMPLE_BITS = 5;
 
-    private record Shape(String namespace, String command, String text) {}
+    record Shape(String namespace, String command, String text) {}
 
-    private record Totals(long count, long nanos) {
-        Totals plus(Totals other) {
-            return new Totals(count + other.count, nanos + other.nanos);
+    /** The totals of one generation, overall and for each of its slots. */
+    private static final class Totals {
+        private final long[] counts = new long[SLOTS];
+        private final long[] slotNanos = new long[SLOTS];
+        private long count;
+        private long nanos;
+        private long maxNanos;
+
+        void add(int slot, long weight, long duration) {
+            counts[slot] += weight;
+            slotNanos[slot] += weight * duration;
+            count += weight;
+            nanos += weight * duration;
+            maxNanos = Math.max(maxNanos, duration);
         }
     }
 
@@ -42,6 +56,7 @@ final class QueryCosts {
     private Map<Shape, Totals> current = new HashMap<>();
     private Map<Shape, Totals> previous = Map.of();
     private long generation;
+    private int slot;
 
     void add(Operation operation, String namespace, Fields fields, long nanos) {
         boolean exact = nanos >= SLOW_NANOS || recordedThisSecond.get() < EXACT_PER_SECOND;
@@ -54,11 +69,12 @@ final class QueryCosts {
                             truncate(operation.command().equals("bulkWrite") ? bulkNamespaces(fields) : namespace),
                             operation.command(),
                             truncate(describe(operation.command(), fields))),
-                    new Totals(weight, weight * nanos));
+                    weight,
+                    nanos);
         }
     }
 
-    private synchronized void record(Shape shape, Totals totals) {
+    synchronized void record(Shape shape, long weight, long nanos) {
         if (current.size() >= MAX_SHAPES && !current.containsKey(shape)) {
             current.entrySet().stream()
                     .sorted(Comparator.comparingLong(entry -> entry.getValue().nanos))
@@ -67,7 +83,7 @@ final class QueryCosts {
                     .toList()
                     .forEach(current::remove);
         }
-        current.merge(shape, totals, Totals::plus);
+        current.computeIfAbsent(shape, _ -> new Totals()).add(slot, weight, nanos);
     }
 
     /** Returns the filter or pipeline without its values. A batch is described by its first statement. */
@@ -117,28 +133,52 @@ final class QueryCosts {
     }
 
     private static String truncate(String text) {
-        return text.length() <= MAX_TEXT_LENGTH
-                ? text
-                : text.substring(0, text.offsetByCodePoints(MAX_TEXT_LENGTH, -1)) + "…";
+        return truncate(text, MAX_TEXT_LENGTH);
+    }
+
+    static String truncate(String text, int length) {
+        return text.length() <= length ? text : text.substring(0, text.offsetByCodePoints(length, -1)) + "…";
     }
 
     synchronized void tick(long nowMillis) {
         recordedThisSecond.set(0);
-        if (generation != nowMillis / GENERATION_MILLIS) {
-            generation = nowMillis / GENERATION_MILLIS;
+        slot = (int) (Math.floorMod(nowMillis, GENERATION_MILLIS) / SLOT_MILLIS);
+        if (generation != Math.floorDiv(nowMillis, GENERATION_MILLIS)) {
+            generation = Math.floorDiv(nowMillis, GENERATION_MILLIS);
             previous = current;
             current = new HashMap<>();
         }
     }
 
-    /** Returns the totals of both generations, so a shape can occur twice. */
-    synchronized List<Document> shapes() {
-        return Stream.concat(previous.entrySet().stream(), current.entrySet().stream())
-                .map(entry -> new Document("ns", entry.getKey().namespace)
-                        .append("command", entry.getKey().command)
-                        .append("filter", entry.getKey().text)
-                        .append("count", entry.getValue().count)
-                        .append("totalMicros", entry.getValue().nanos / 1_000))
+    /**
+     * Returns the totals of both generations, so a shape can occur twice.
+     *
+     * @param history whether to add the counts and times of the completed slots of the last five minutes
+     */
+    synchronized List<Document> shapes(boolean history) {
+        List<Document> shapes = new ArrayList<>();
+        previous.forEach((shape, totals) -> shapes.add(describe(shape, totals, history, slot)));
+        current.forEach((shape, totals) -> shapes.add(describe(shape, totals, history, slot - SLOTS)));
+        return shapes;
+    }
+
+    private static Document describe(Shape shape, Totals totals, boolean history, int firstSlot) {
+        Document described = new Document("ns", shape.namespace)
+                .append("command", shape.command)
+                .append("filter", shape.text)
+                .append("count", totals.count)
+                .append("totalMicros", totals.nanos / 1_000)
+                .append("maxMicros", totals.maxNanos / 1_000);
+        return history
+                ? described
+                        .append("counts", window(totals.counts, firstSlot, 1))
+                        .append("micros", window(totals.slotNanos, firstSlot, 1_000))
+                : described;
+    }
+
+    private static List<Long> window(long[] slots, int first, long unit) {
+        return IntStream.range(first, first + SLOTS)
+                .mapToObj(i -> i >= 0 && i < SLOTS ? slots[i] / unit : 0L)
                 .toList();
     }
 }

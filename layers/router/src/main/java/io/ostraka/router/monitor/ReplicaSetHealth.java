@@ -25,15 +25,20 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
 
     static ReplicaSetHealth of(ClusterProbe probe, ShardId shard) {
         Optional<String> primary = probe.primary(shard);
+        Optional<Long> latest = primary.flatMap(host -> probe.call(host, "admin", new Document("hello", 1)))
+                .map(ReplicaSetHealth::lastWrite);
+        return new ReplicaSetHealth(
+                shard, primary, probe.parallel(hosts(probe, shard, primary), host -> member(probe, host, latest)));
+    }
+
+    static Set<String> hosts(ClusterProbe probe, ShardId shard, Optional<String> primary) {
         Set<String> hosts = new TreeSet<>(probe.hosts(shard));
         // Connection strings omit hidden members.
         primary.flatMap(host -> probe.call(host, "admin", new Document("replSetGetConfig", 1)))
                 .ifPresent(reply -> list(section(reply, "config"), "members").stream()
                         .filter(member -> flag(member, "hidden"))
                         .forEach(member -> hosts.add(text(member, "host"))));
-        Optional<Long> latest = primary.flatMap(host -> probe.call(host, "admin", new Document("hello", 1)))
-                .map(ReplicaSetHealth::lastWrite);
-        return new ReplicaSetHealth(shard, primary, probe.parallel(hosts, host -> member(probe, host, latest)));
+        return hosts;
     }
 
     /** Describes a member or router. */
@@ -58,6 +63,8 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
         BsonDocument latencies = section(status, "opLatencies");
         return member.append("state", state)
                 .append("uptimeMillis", number(status, "uptimeMillis"))
+                .append("connections", number(section(status, "connections"), "current"))
+                .append("openTransactions", number(section(status, "transactions"), "currentOpen"))
                 .append("version", text(section(status, "ostraka"), "version"))
                 .append(
                         "requests",

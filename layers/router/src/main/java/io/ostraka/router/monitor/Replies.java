@@ -67,6 +67,11 @@ final class Replies {
         return "db.adminCommand(" + command.toBsonDocument().toJson(SHELL) + ")";
     }
 
+    /** Returns a document as text for reading. */
+    static String shell(BsonDocument document) {
+        return unescapePrintable(document.toJson(LABEL));
+    }
+
     /** Returns a key's values as text, because JSON numbers cannot hold a hashed key. */
     static String label(BsonDocument key) {
         return key.values().stream()

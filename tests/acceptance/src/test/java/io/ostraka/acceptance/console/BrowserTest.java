@@ -8,6 +8,7 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.Clients;
 import io.ostraka.server.embedded.ClusterSettings;
 import java.io.IOException;
+import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,11 +42,19 @@ class BrowserTest {
                     url,
                     "are monotonic",
                     "1 problem",
-                    "find {deviceId: ?}",
                     "Point at a cell",
                     "ranks {\"deviceId",
                     "left for writes",
-                    "Costliest query shapes");
+                    "cores in use");
+            visit(
+                    "shape",
+                    url,
+                    "click:Queries",
+                    "Costliest query shapes",
+                    "click:find {deviceId: ?}",
+                    "Mean latency",
+                    "This shape is broadcast");
+            visit("operations", url, "click:Operations", "Operations on routers");
             visit("zoom", url, "click:demo.events_by_time", "drag to zoom", "drag:Heat map of writes", "Zoom out");
             visit(
                     "report",
@@ -70,10 +79,36 @@ class BrowserTest {
             console.addZoneAndJumbo(collection, "<i>EU</i>", "<u>key</u>");
             visit("jumbo", url, "click:d.<b>a&b#%</b>", "Chunk map", "<i>EU</i>", "1 jumbo chunk", "<u>key</u>");
             visit("copy", url, "click:Pause", "click:Copy", "Copied", "click:Resume");
+            console.admin.run("{shardCollection: 'd.orders', key: {k: 'hashed'}, globalUniqueIndexes: true}");
+            console.admin.run("{shardCollection: 'd.<u>lines</u>', key: {k: 'hashed'}, colocateWith: 'd.orders'}");
+            console.client
+                    .getDatabase("d")
+                    .runCommand(Document.parse(
+                            "{createIndexes: 'orders', indexes: [{key: {n: 1}, name: '<i>n</i>', unique: true}]}"));
+            visit(
+                    "features",
+                    url,
+                    "click:Collections",
+                    "global <i>n</i>",
+                    "click:d.orders",
+                    "Global indexes",
+                    "leader",
+                    "d.<u>lines</u>");
+            String router = console.overview("routers").getFirst().getString("host");
+            visit(
+                    "member",
+                    url,
+                    "click:Members",
+                    "Config servers",
+                    "click:" + router,
+                    "Uptime",
+                    "Java heap",
+                    "Running operations");
             console.admin.run("{removeShard: 'shard1'}");
             console.cluster.faults().stop("shard1");
             visit("down", url, "shard1 has no primary", "4 of 5 processes up", "Data movement");
             visit("down-collection", url, "click:d.<b>a&b#%</b>", "· unreachable", "Load figures omit");
+            visit("down-members", url, "click:Members", "CPU and memory omit");
             visit("missing", url + "#ns=d.none", "is not sharded");
         }
     }

@@ -41,7 +41,7 @@ class AuthorizationMatrixTest {
             "hostManager",
             "logApplicationMessage",
             "hostManager clusterManager",
-            "broadcastQueries chunkMap clusterOverview clusterTraffic getDiagnosticData keyHeatMap shardKeyReport",
+            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic getDiagnosticData keyHeatMap shardKeyReport",
             "clusterMonitor searchCoordinator",
             "setShardKey",
             "clusterManager enableSharding",

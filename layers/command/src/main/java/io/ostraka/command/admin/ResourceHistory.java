@@ -1,0 +1,124 @@
+package io.ostraka.command.admin;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.core.time.Clock;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The CPU time and memory of this process: each second for an hour, and each minute for a day. Thread-safe. */
+@NullMarked
+public final class ResourceHistory {
+    /** The internal command, whose value is the length of the period in seconds. */
+    public static final String COMMAND = "_resourceHistory";
+
+    public static final int INTERVALS = 60;
+
+    /** The current second is not in the history yet. */
+    public static final long DELAY_MILLIS = 1_200;
+
+    private static final int MAX_RECENT = 3_600;
+    private static final int MAX_OLDER = 1_440;
+    private static final long OLDER_STEP_MILLIS = 60_000;
+
+    /** A negative value is one that the platform does not provide. */
+    record Sample(long millis, long cpuNanos, long residentBytes, long heapBytes) {}
+
+    private final Clock clock;
+    private final Deque<Sample> recent = new ArrayDeque<>();
+    private final Deque<Sample> older = new ArrayDeque<>();
+
+    public ResourceHistory(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Must be called once a second. */
+    public void tick() {
+        Runtime runtime = Runtime.getRuntime();
+        add(new Sample(
+                clock.nanos() / 1_000_000,
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime(),
+                ProcessMemory.residentBytes().orElse(-1L),
+                runtime.totalMemory() - runtime.freeMemory()));
+    }
+
+    synchronized void add(Sample sample) {
+        recent.add(sample);
+        if (recent.size() > MAX_RECENT) {
+            Sample oldest = recent.remove();
+            if (older.isEmpty() || oldest.millis - older.getLast().millis >= OLDER_STEP_MILLIS) {
+                older.add(oldest);
+            }
+            if (older.size() > MAX_OLDER) {
+                older.remove();
+            }
+        }
+    }
+
+    /** Returns the command with which routers read the history. It ends now, so clock skew does not matter. */
+    public Command<?> command() {
+        return CommandSpec.internal(
+                        COMMAND,
+                        CommandRequirements.Kind.STATELESS,
+                        fields -> fields.own().asNumber().intValue())
+                .handle((seconds, _) -> series(clock.nanos() / 1_000_000 - DELAY_MILLIS, seconds * 1_000L / INTERVALS)
+                        .append("cores", Runtime.getRuntime().availableProcessors())
+                        .append("heapLimitBytes", Runtime.getRuntime().maxMemory())
+                        .append("memoryLimitBytes", ProcessMemory.limitMegabytes() << 20)
+                        // Members of an embedded cluster share one JVM, and all containers can have the same PID.
+                        .append(
+                                "process",
+                                ProcessHandle.current().pid() + "@"
+                                        + ManagementFactory.getRuntimeMXBean().getStartTime())
+                        .toBsonDocument());
+    }
+
+    /** Returns the mean CPU use and the peak memory of consecutive intervals. One without samples has nulls. */
+    Document series(long endMillis, long stepMillis) {
+        List<Sample> samples;
+        synchronized (this) {
+            samples = Stream.concat(older.stream(), recent.stream()).toList();
+        }
+        List<@Nullable Double> cpu = new ArrayList<>();
+        List<@Nullable Long> resident = new ArrayList<>();
+        List<@Nullable Long> heap = new ArrayList<>();
+        int first = 0;
+        for (long start = endMillis - INTERVALS * stepMillis; cpu.size() < INTERVALS; start += stepMillis) {
+            // Use the samples that enclose the interval.
+            while (first + 1 < samples.size() && samples.get(first + 1).millis <= start) {
+                first++;
+            }
+            int last = first;
+            while (last + 1 < samples.size() && samples.get(last).millis < start + stepMillis) {
+                last++;
+            }
+            List<Sample> span = last > first ? samples.subList(first, last + 1) : List.of();
+            cpu.add(cores(span));
+            resident.add(peak(span.stream().map(Sample::residentBytes)));
+            heap.add(peak(span.stream().map(Sample::heapBytes)));
+        }
+        return new Document("cpuCores", cpu).append("residentBytes", resident).append("heapBytes", heap);
+    }
+
+    private static @Nullable Double cores(List<Sample> span) {
+        if (span.isEmpty() || span.getFirst().cpuNanos < 0 || span.getLast().millis == span.getFirst().millis) {
+            return null;
+        }
+        return (span.getLast().cpuNanos - span.getFirst().cpuNanos)
+                / 1e6
+                / (span.getLast().millis - span.getFirst().millis);
+    }
+
+    private static @Nullable Long peak(Stream<Long> values) {
+        return values.filter(value -> value >= 0).max(Long::compare).orElse(null);
+    }
+}

@@ -1,0 +1,225 @@
+// The pages of all processes and of one.
+import { bytesAxis, lines } from "./charts.js";
+import { samplingNote } from "./findings.js";
+import { operationsCard } from "./operations.js";
+import { Panel, run } from "./panel.js";
+import {
+  badge,
+  bar,
+  bytes,
+  card,
+  count,
+  dot,
+  duration,
+  element,
+  memberLink,
+  missingNote,
+  muted,
+  number,
+  percent,
+  periodSelect,
+  push,
+  row,
+  shardColor,
+  shardName,
+  tile,
+  tiles,
+} from "./view.js";
+
+const STATE_TONES = { DOWN: "critical", RECOVERING: "warning", SECONDARY: "muted" };
+export const load = (item) => item.readsPerSecond + item.writesPerSecond;
+export const allMembers = (cluster) => [
+  ...cluster.routers,
+  ...cluster.configServers,
+  ...cluster.shards.flatMap(({ members }) => members),
+];
+
+// A file system can reserve space for other users. Earlier releases do not report that.
+const available = (member) => member.diskAvailableBytes ?? member.diskTotalBytes - member.diskUsedBytes;
+export const diskShare = (member) => member.diskUsedBytes / (member.diskUsedBytes + available(member));
+
+export function diskTile(label, member) {
+  if (!(member?.diskTotalBytes > 0)) return tile(label, "–", "unknown");
+  const writable = Math.max(0, available(member) - (member.diskReserveBytes ?? 0));
+  const tone = diskShare(member) > 0.85 ? "warning" : "";
+  return tile(
+    label,
+    percent(diskShare(member)),
+    `${bytes(writable)} left for writes`,
+    writable === 0 ? "critical" : tone,
+  );
+}
+
+/** Returns the rate of commands since an earlier reply, unless the member has restarted or is down. */
+function commandRate(member, before) {
+  const seconds = (member.uptimeMillis - before?.uptimeMillis) / 1000;
+  return seconds > 0 && number(Math.max(0, member.requests - before.requests) / seconds);
+}
+
+function memberRow(member, previous) {
+  const rate = commandRate(member, previous.get(member.host));
+  return [
+    row(
+      memberLink(member.host),
+      badge(member.state.toLowerCase(), STATE_TONES[member.state] ?? "good"),
+      member.lagSeconds > 0 && badge(`${duration(member.lagSeconds)} behind`, "warning"),
+      rate && push(muted(`${rate} commands/s`)),
+    ),
+    member.diskTotalBytes > 0 &&
+      row(
+        bar([[diskShare(member), "var(--other)"]]),
+        muted(`disk ${bytes(member.diskUsedBytes)} used, ${bytes(available(member))} free`),
+      ),
+  ];
+}
+
+function topology(cluster, previous) {
+  const members = (list) => list.map((member) => memberRow(member, previous));
+  const highest = Math.max(...cluster.shards.map(load));
+  const shards = cluster.shards.map((shard) =>
+    element(
+      "section.card",
+      row(
+        element("h2", shardName(shard.shard)),
+        shard.draining && badge("draining", "warning"),
+        shard.zones?.map((zone) => badge(zone, "muted")),
+      ),
+      bar([
+        [shard.readsPerSecond / highest, "var(--reads)"],
+        [shard.writesPerSecond / highest, "var(--writes)"],
+      ]),
+      row(
+        muted("Documents/s:"),
+        muted(dot("var(--reads)"), `${number(shard.readsPerSecond)} read`),
+        muted(dot("var(--writes)"), `${number(shard.writesPerSecond)} written`),
+      ),
+      members(shard.members),
+    ),
+  );
+  return [
+    samplingNote(cluster),
+    element("div.grid", shards),
+    element(
+      "div.grid",
+      card("Routers", "", members(cluster.routers)),
+      card("Config servers", "", members(cluster.configServers)),
+    ),
+  ];
+}
+
+/** Returns one member for each process. Those of an embedded cluster share one, and report the same figures. */
+const byProcess = (members) =>
+  [...Map.groupBy(members, ({ process }) => process).values()].map((shared) => ({
+    ...shared[0],
+    sharedBy: shared.length,
+  }));
+
+function processColor({ shard, sharedBy }) {
+  if (sharedBy > 1) return "var(--updates)";
+  if (shard === undefined) return "var(--reads)";
+  return shard === "config" ? "var(--other)" : shardColor(shard);
+}
+
+/** Draws the CPU and memory of a clusterResources reply, for all processes or for one host. */
+export function resourceCards(reply, host) {
+  const processes = byProcess(reply.members).filter(
+    ({ process }) => !host || reply.members.some((member) => member.host === host && member.process === process),
+  );
+  const missing = missingNote(
+    "CPU and memory omit",
+    reply.missingMembers.filter((each) => !host || each === host),
+  );
+  if (processes.length === 0) return missing;
+  const series = (measure, dash) =>
+    processes.map((process) => ({
+      values: process[measure],
+      stroke: processColor(process).replace(/var\((.*)\)/, "$1"),
+      dash,
+    }));
+  const name = ({ shard, sharedBy }) => (sharedBy > 1 ? `one process with ${sharedBy} members` : (shard ?? "routers"));
+  const legend = () =>
+    [...new Map(processes.map((process) => [name(process), processColor(process)]))].map(([text, color]) =>
+      muted(dot(color), text),
+    );
+  const [{ cores, memoryLimitBytes, heapLimitBytes }] = processes;
+  const one = processes.length === 1;
+  return [
+    missing,
+    element(
+      "div.grid.wide",
+      card(
+        "CPU",
+        one ? `cores in use, of ${cores}` : "cores in use by each process",
+        lines("CPU", reply, series("cpuCores"), number),
+        row(legend()),
+      ),
+      card(
+        "Memory",
+        one
+          ? `resident, of ${bytes(memoryLimitBytes)}; dashed Java heap, of ${bytes(heapLimitBytes)}`
+          : "resident, and dashed Java heap, of each process",
+        lines("Memory", reply, [...series("residentBytes"), ...series("heapBytes", [4, 4])], bytes, bytesAxis),
+        row(legend()),
+      ),
+    ),
+  ];
+}
+
+export function membersPage() {
+  const members = new Panel("Cluster status");
+  const resources = new Panel("CPU and memory");
+  let previous = new Map();
+  const period = periodSelect(() => page.refresh());
+  const page = {
+    nodes: [members.node, row(period), resources.node],
+    refresh: () =>
+      Promise.all([
+        members.show(run("clusterOverview"), (cluster) => {
+          const content = topology(cluster, previous);
+          previous = new Map(allMembers(cluster).map((member) => [member.host, member]));
+          return content;
+        }),
+        resources.show(run("clusterResources", { seconds: period.value }), resourceCards),
+      ]),
+  };
+  return page;
+}
+
+function memberTiles(cluster, member, before) {
+  const router = cluster.routers.includes(member);
+  const shard = cluster.shards.find(({ members }) => members.includes(member))?.shard;
+  const set = router ? "router" : `member of ${shard ?? "the config servers"}`;
+  const state = tile("State", member.state.toLowerCase(), set, STATE_TONES[member.state] ?? "good");
+  if (member.error) return [tiles(state), element("p.critical", member.error)];
+  return tiles(
+    state,
+    tile("Uptime", duration(member.uptimeMillis / 1000), `version ${member.version}`),
+    tile("Commands", `${commandRate(member, before) || "–"}/s`, "reads and writes"),
+    tile("Connections", number(member.connections), count(member.openTransactions, "open transaction")),
+    member.lagSeconds !== undefined && tile("Replication lag", `${number(member.lagSeconds)} s`, "behind the primary"),
+    !router && diskTile("Disk", member),
+  );
+}
+
+export function memberPage(host) {
+  const [summary, resources, operations] = ["Cluster status", "CPU and memory", "Running operations"].map(
+    (title) => new Panel(title),
+  );
+  let before;
+  const period = periodSelect(() => page.refresh());
+  const page = {
+    nodes: [summary.node, row(period), resources.node, operations.node],
+    refresh: () =>
+      Promise.all([
+        summary.show(run("clusterOverview"), (cluster) => {
+          const member = allMembers(cluster).find((each) => each.host === host);
+          const content = member ? memberTiles(cluster, member, before) : card(`${host} is not in this cluster`, "");
+          before = member;
+          return content;
+        }),
+        resources.show(run("clusterResources", { seconds: period.value }), (reply) => resourceCards(reply, host)),
+        operations.show(run("clusterOperations"), (reply) => operationsCard(reply, (each) => each.host === host)),
+      ]),
+  };
+  return page;
+}

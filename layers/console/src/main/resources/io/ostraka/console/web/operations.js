@@ -1,0 +1,56 @@
+// The running operations, and the work of the balancer.
+import { decisionsCard, movementsCard, problemCard, subject } from "./findings.js";
+import { micros } from "./charts.js";
+import { Panel, run } from "./panel.js";
+import { badge, card, command, element, memberLink, missingNote, muted, row, table } from "./view.js";
+
+/** Lists the operations of a clusterOperations reply that a function selects. */
+export function operationsCard({ operations, more, missingMembers }, selects, title = "Running operations") {
+  const rows = operations
+    .filter(selects)
+    .sort((a, b) => a.internal - b.internal)
+    .map((operation) => [
+      [
+        element("p", operation.micros === undefined ? "–" : micros(operation.micros)),
+        operation.waitingForLock && badge("lock\u00a0wait", "warning"),
+      ],
+      [element("p", subject(operation)), element("code", operation.command), element("p.muted", operation.progress)],
+      [element("p", memberLink(operation.host)), muted(operation.shard ?? "router")],
+      [element("p", operation.appName), muted([...operation.users, operation.client].filter(Boolean).join(", "))],
+      operation.killCommand && command(operation.killCommand),
+    ]);
+  return card(
+    title,
+    more ? `from the ${operations.length} longest of the cluster` : "longest first",
+    missingNote("The list omits", missingMembers),
+    table(["Running for", "Operation", "On", "Client", "To stop it"], rows, "Nothing is running at this moment."),
+  );
+}
+
+export function operationsPage() {
+  const panel = new Panel("Running operations");
+  return {
+    nodes: [panel.node],
+    refresh: () =>
+      panel.show(run("clusterOperations"), (reply) => [
+        operationsCard(reply, ({ shard, internal }) => !shard && !internal, "Operations on routers"),
+        operationsCard(reply, ({ shard, internal }) => shard && !internal, "Operations on shards and config servers"),
+        operationsCard(reply, ({ internal }) => internal, "Internal and background work"),
+      ]),
+  };
+}
+
+export function balancerPage() {
+  const panel = new Panel("Cluster status");
+  return {
+    nodes: [panel.node],
+    refresh: () =>
+      panel.show(run("clusterOverview"), ({ balancerEnabled, problems, movements, balancerDecisions = [] }) => [
+        row(muted(`The balancer is ${{ true: "on", false: "off" }[balancerEnabled] ?? "unreachable"}.`)),
+        problems.map(problemCard),
+        movementsCard(movements) || card("Data movement", "", muted("No data is moving.")),
+        decisionsCard(balancerDecisions) ||
+          card("Balancer decisions", "", muted("The balancer has decided nothing lately.")),
+      ]),
+  };
+}
