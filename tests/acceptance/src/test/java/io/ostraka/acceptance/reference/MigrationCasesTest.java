@@ -40,6 +40,7 @@ class MigrationCasesTest {
     private static final String DATABASE = "moved";
     private static final String ALLOW_WRITABLE = "--allow-writable-target";
     private static final Pattern REJECTED = Pattern.compile("(?m)^error: .*?" + DATABASE + "\\.(c\\d+x).*");
+    private static final String ICU_VERSION = ", \"version\": \"[.\\d]+\"";
     private static final List<Family> FAMILIES = List.of(
             new CollectionOptionFamily(),
             new CollectionOptionFamily(),
@@ -79,6 +80,10 @@ class MigrationCasesTest {
             return database().listCollections(BsonDocument.class).into(new ArrayList<>()).stream()
                     .filter(entry -> !text(entry, "name").startsWith("system."))
                     .toList();
+        }
+
+        List<String> names() {
+            return collections().stream().map(entry -> text(entry, "name")).toList();
         }
 
         /** Many generated commands are invalid, and those change nothing. */
@@ -155,16 +160,16 @@ class MigrationCasesTest {
         insert(mongodb, name, odd);
     }
 
-    private static void insert(Deployment side, String collection, List<BsonDocument> documents) {
+    private static boolean insert(Deployment side, String collection, List<BsonDocument> documents) {
         List<RawBsonDocument> raw = documents.stream().map(OddValues::encode).toList();
-        side.attempt(doc("insert", collection, "ordered", false, "documents", raw));
+        return side.attempt(doc("insert", collection, "ordered", false, "documents", raw));
     }
 
     private void moveThereAndBack(Deployment mongodb, Deployment ostraka) {
         dropRejected(mongodb, ostraka);
         try (SyncProcess sync = SyncProcess.start("", mongodb.uri(), ostraka.uri())) {
             sync.awaitFollowing();
-            write(mongodb, 1);
+            List<String> writable = write(mongodb, mongodb.names(), 1);
             Map<String, Object> expected = contents(mongodb);
             try (SyncProcess reverse = SyncProcess.start(
                     "cutover",
@@ -176,7 +181,7 @@ class MigrationCasesTest {
                     ALLOW_WRITABLE)) {
                 reverse.awaitFollowing();
                 assertEqual(contents(ostraka), expected);
-                write(ostraka, 2);
+                write(ostraka, writable, 2);
                 assertThat(SyncProcess.start("cutover", ostraka.uri(), mongodb.uri(), "--max-block=300")
                                 .exitsWith(0))
                         .doesNotContain("warning", "Postponed");
@@ -206,20 +211,24 @@ class MigrationCasesTest {
         Map<String, String> rejected = new TreeMap<>();
         REJECTED.matcher(output).results().forEach(error -> rejected.putIfAbsent(error.group(1), error.group()));
         rejections.addAll(rejected.values());
-        source.collections().stream()
-                .map(entry -> text(entry, "name"))
+        source.names().stream()
                 .filter(name -> rejected.keySet().stream().anyMatch(name::startsWith))
                 .forEach(name -> source.database().getCollection(name).drop());
     }
 
-    private static void write(Deployment side, int round) {
-        for (BsonDocument entry : side.collections()) {
-            String name = text(entry, "name");
+    /** Returns the collections that have accepted a key that is not valid UTF-8. */
+    private static List<String> write(Deployment side, List<String> names, int round) {
+        List<String> accepting = new ArrayList<>();
+        for (String name : names) {
             side.attempt(
                     Draw.document("{update: '%s', updates: [{q: {}, u: {$set: {z: %s}}, multi: true}]}", name, round));
             side.attempt(Draw.document("{delete: '%s', deletes: [{q: {_id: {$type: 'string'}}, limit: 1}]}", name));
-            insert(side, name, List.of(Draw.document("{_id: 'new%s<1>', t: {$date: 2100000000000}, m: 1}", round)));
+            if (insert(
+                    side, name, List.of(Draw.document("{_id: 'new%s<1>', t: {$date: 2100000000000}, m: 1}", round)))) {
+                accepting.add(name);
+            }
         }
+        return accepting;
     }
 
     private static void assertEqual(Map<String, Object> actual, Map<String, Object> expected) {
@@ -279,7 +288,7 @@ class MigrationCasesTest {
                 name,
                 value.isNumber()
                         ? "" + value.asNumber().longValue()
-                        : doc("", value).toJson()));
+                        : doc("", value).toJson().replaceAll(ICU_VERSION, "")));
         fields.keySet().removeAll(List.of("v", "background", "prepareUnique", "2dsphereIndexVersion"));
         fields.values()
                 .removeIf(value ->

@@ -81,7 +81,8 @@ public final class Catalog {
                 .into(new ArrayList<>())) {
             String namespace = database + "." + text(entry, "name");
             if (isUserNamespace(namespace) && selected.test(namespace)) {
-                BsonDocument options = decode(namespace, entry).getDocument("options", doc());
+                BsonDocument options =
+                        withoutIcuVersion(decode(namespace, entry).getDocument("options", doc()));
                 found.add(
                         options.containsKey("viewOn")
                                 ? new Definition(namespace, options, List.of(), Placement.UNSHARDED)
@@ -97,7 +98,7 @@ public final class Catalog {
 
     private static List<BsonDocument> indexes(Endpoint side, String namespace) {
         return side.collection(namespace).listIndexes(RawBsonDocument.class).into(new ArrayList<>()).stream()
-                .map(index -> decode(namespace, index))
+                .map(index -> withoutIcuVersion(decode(namespace, index)))
                 // A clustered index is created with its collection, and otherwise acts as the _id index.
                 .map(index -> flag(index, "clustered")
                         ? Bsons.merge(
@@ -114,6 +115,12 @@ public final class Catalog {
                     + ", which has invalid UTF-8 or a repeated field name. Correct it: " + definition.toJson());
         }
         return definition.decode(new BsonDocumentCodec());
+    }
+
+    /** Each server lists the version of its own ICU library, and MongoDB rejects any other. */
+    private static BsonDocument withoutIcuVersion(BsonDocument definition) {
+        definition.getDocument("collation", doc()).remove("version");
+        return definition;
     }
 
     private static Placement placement(Endpoint side, String namespace, BsonDocument options) {

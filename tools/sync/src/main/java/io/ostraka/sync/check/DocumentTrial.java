@@ -41,9 +41,8 @@ record DocumentTrial(Sides sides, Endpoint scratch, Definition original, Definit
     private static final int MAX_REPORTED = 10;
 
     void run() {
-        boolean failed = confirm(this::copySample, "");
-        if (!failed && sides.source().isOstraka() != scratch.isOstraka()) {
-            tryKeys();
+        if (sides.source().isOstraka() == scratch.isOstraka() || !findsDuplicateKeys()) {
+            confirm(this::copySample, "");
         }
     }
 
@@ -89,27 +88,29 @@ record DocumentTrial(Sides sides, Endpoint scratch, Definition original, Definit
     }
 
     private Digest digest(RawBsonDocument document) {
-        return original.isCopiedAtCutover() ? Contents.ignoringFieldOrder(document) : Digest.of(document);
+        return original.isTimeSeries() ? Contents.ofMeasurement(document) : Digest.of(document);
     }
 
-    private void tryKeys() {
+    private boolean findsDuplicateKeys() {
         List<BsonDocument> collated = original.indexes().stream()
                 .filter(index -> flag(index, "unique") && index.containsKey("collation"))
                 .map(index -> Bsons.without(index, List.of("global", "expireAfterSeconds")))
                 .toList();
         if (original.isTimeSeries()) {
-            if (scratch.isOstraka()) {
-                confirm(() -> copyKeys(doc(), List.of(), doc()), ". The _id values of a time series must be unique.");
-            }
-        } else if (!collated.isEmpty() || original.options().containsKey("collation")) {
-            BsonDocument options = original.options().get("collation") instanceof BsonDocument collation
-                    ? doc("collation", collation)
-                    : doc();
-            BsonDocument filter = collated.isEmpty() ? doc("_id", doc("$type", List.of("string", "object"))) : doc();
-            confirm(
-                    () -> copyKeys(options, collated, filter),
-                    ". The target's collation equates values that the source keeps apart; change one of them.");
+            BsonDocument hasId = doc("_id", doc("$exists", true));
+            return scratch.isOstraka()
+                    && confirm(
+                            () -> copyKeys(doc(), List.of(), hasId),
+                            ". The _id values of a time series must be unique.");
         }
+        BsonDocument options = original.options().get("collation") instanceof BsonDocument collation
+                ? doc("collation", collation)
+                : doc();
+        BsonDocument filter = collated.isEmpty() ? doc("_id", doc("$type", List.of("string", "object"))) : doc();
+        return !(collated.isEmpty() && options.isEmpty())
+                && confirm(
+                        () -> copyKeys(options, collated, filter),
+                        ". The target's collation equates values that the source keeps apart; change one of them.");
     }
 
     private Map<DocumentId, String> copyKeys(BsonDocument options, List<BsonDocument> indexes, BsonDocument filter) {

@@ -63,16 +63,19 @@ final class Elements {
         return new DocumentId(new BsonBinary(write(List.of(id))));
     }
 
-    /** Returns the document with the fields of every level sorted by name. */
-    static RawBsonDocument sorted(RawBsonDocument document) {
-        return new RawBsonDocument(sorted(document.getByteBuffer().asNIO()));
+    /** Returns the other fields than {@code _id}, sorted by name at every level. */
+    static RawBsonDocument sortedWithoutId(RawBsonDocument document) {
+        return new RawBsonDocument(sorted(
+                document.getByteBuffer().asNIO(), element -> !element.name().equals(ID)));
     }
 
-    private static byte[] sorted(ByteBuffer document) {
+    private static byte[] sorted(ByteBuffer document, Predicate<Element> kept) {
         return write(read(document, _ -> false).stream()
+                .filter(kept)
                 .sorted(Comparator.comparing(Element::name))
                 .map(element -> element.type().isContainer()
-                        ? new Element(element.type(), element.name(), ByteBuffer.wrap(sorted(element.value())))
+                        ? new Element(
+                                element.type(), element.name(), ByteBuffer.wrap(sorted(element.value(), _ -> true)))
                         : element)
                 .toList());
     }

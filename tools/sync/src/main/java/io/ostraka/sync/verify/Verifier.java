@@ -4,7 +4,6 @@ import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.SchemaDiff;
 import io.ostraka.sync.catalog.Scope;
-import io.ostraka.sync.client.Digest;
 import io.ostraka.sync.client.DocumentId;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.state.CollectionState;
@@ -66,10 +65,10 @@ public final class Verifier {
 
     /** Compares a collection that has no {@code _id} index or no change stream by one hash. */
     public void compareWhole(String namespace) {
-        Digest source = Contents.read(sides.source(), namespace);
-        Digest target = Contents.read(sides.target(), namespace);
+        Contents source = Contents.read(sides.source(), namespace);
+        Contents target = Contents.read(sides.target(), namespace);
         compared.addAndGet(source.count());
-        if (!source.equals(target)) {
+        if (!source.matches(target)) {
             report(Map.of(
                     new Rechecker.Subject(namespace, Optional.empty()),
                     "has different documents: " + source.count() + " on the source, " + target.count()
@@ -81,12 +80,10 @@ public final class Verifier {
     public void compareCopy(String namespace, Consumer<Consumer<RawBsonDocument>> copy) {
         Contents read = new Contents();
         copy.accept(read::add);
-        if (!read.digest().equals(Contents.read(sides.target(), namespace))) {
+        if (!read.matches(Contents.read(sides.target(), namespace))) {
             throw new SyncException(namespace + " differs on the target after its copy.");
         }
-        sides.output()
-                .result("Copied and verified " + namespace + ": "
-                        + read.digest().count() + " documents.");
+        sides.output().result("Copied and verified " + namespace + ": " + read.count() + " documents.");
     }
 
     public void compareDocuments(Collection<Definition> collections) {
