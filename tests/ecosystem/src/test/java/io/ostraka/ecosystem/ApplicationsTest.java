@@ -1,11 +1,15 @@
 package io.ostraka.ecosystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.ConnectionString;
+import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -70,6 +74,50 @@ class ApplicationsTest {
                 .contains("scenario passed");
     }
 
+    @Test
+    void mongooseApplicationMovesInChangesItsSchemaAndMovesOut(@TempDir Path home, @TempDir Path data)
+            throws Exception {
+        String mongodb = mongodbPrograms();
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        try (EmbeddedCluster target = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(3))) {
+            String uri = "mongodb://127.0.0.1:" + target.port();
+            assertThat(run(
+                            "node",
+                            "mongoose.cjs",
+                            uri,
+                            install(home) + "/ostraka",
+                            mongodb,
+                            data.toString(),
+                            "" + port))
+                    .contains("scenario passed");
+        }
+    }
+
+    /** Returns the directory of MongoDB and its tools, which come from conda-forge unless a property names it. */
+    private static String mongodbPrograms() throws Exception {
+        String given = System.getProperty("ostraka.reference");
+        if (given != null) {
+            return given;
+        }
+        assumeTrue(
+                !run("sh", "-c", "command -v micromamba || true").isBlank(), "needs micromamba or ostraka.reference");
+        Path prefix = directory.resolve("mongodb");
+        run(
+                "micromamba",
+                "create",
+                "-yq",
+                "-p",
+                prefix.toString(),
+                "-c",
+                "conda-forge",
+                "mongodb=8.0.23",
+                "mongo-tools");
+        return prefix.resolve("bin").toString();
+    }
+
     private static String python(String requirements) throws Exception {
         Path environment = directory.resolve(requirements + ".venv");
         run("python3", "-m", "venv", environment.toString());
@@ -82,7 +130,7 @@ class ApplicationsTest {
     private static String install(Path home) throws IOException {
         Path packaging = Path.of("../../packaging").toRealPath();
         Path programs = Files.createDirectory(home.resolve("bin"));
-        for (String name : List.of("mongod", "mongos")) {
+        for (String name : List.of("mongod", "mongos", "ostraka")) {
             Files.copy(packaging.resolve("bin/ostraka"), programs.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.createSymbolicLink(home.resolve("conf"), packaging.resolve("conf"));
