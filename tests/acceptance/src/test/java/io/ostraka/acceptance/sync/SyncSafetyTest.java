@@ -448,6 +448,7 @@ class SyncSafetyTest {
                 Stream.of(
                                 "{find: 'users', filter: {e: 1}, $db: 'shop'}",
                                 "{find: 'users', filter: {$where: 'true'}}",
+                                "{aggregate: 'users', pipeline: [{$mergeCursors: {}}], cursor: {}}",
                                 "{mapReduce: 'users'}")
                         .map(command -> "{msg: \"Slow query\", attr: {type: 'command', ns: 'shop.users', command: "
                                 + command + "}}")

@@ -131,7 +131,7 @@ public final class CommandCheck {
             findings.warning("No commands were found. Record some with db.setProfilingLevel(), using slowms: 0.");
         }
         if (unreadable > 0) {
-            findings.warning(unreadable + " truncated or unreadable commands were not checked.");
+            findings.warning(unreadable + " truncated, internal or unreadable commands were not checked.");
         }
     }
 
@@ -146,7 +146,9 @@ public final class CommandCheck {
                 || text(entry, "appName").equals(WriteBlock.BYPASSING_APPLICATION)) {
             return;
         }
-        if (logged.containsKey("$truncated")) {
+        // The half of a pipeline that a shard merges has an internal syntax.
+        if (logged.containsKey("$truncated")
+                || documents(logged, "pipeline").stream().anyMatch(stage -> stage.containsKey("$mergeCursors"))) {
             unreadable++;
             return;
         }
