@@ -3,6 +3,7 @@ package io.ostraka.node.change;
 import io.ostraka.core.bson.FieldLookup;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +38,13 @@ public final class UpdatedPaths {
 
     private static final int PART_OVERHEAD_BYTES = 8;
 
+    // The sizes of the parts of an oplog diff.
+    private static final int EMPTY_DOCUMENT_BYTES = 5;
+    private static final int ELEMENT_BYTES = 2;
+    private static final int SECTION_BYTES = ELEMENT_BYTES + 1 + EMPTY_DOCUMENT_BYTES;
+    private static final int ARRAY_MARK_BYTES = 4;
+    private static final int ARRAY_LENGTH_BYTES = 7;
+
     /** A path that an operator writes. {@code appends} is true if it leaves existing array elements in place. */
     private record Target(List<String> parts, boolean appends, boolean push) {}
 
@@ -46,19 +54,29 @@ public final class UpdatedPaths {
     private final BsonArray removed = new BsonArray();
     private final BsonArray truncated = new BsonArray();
 
+    private final boolean descends;
     private final FieldLookup oldFields;
     private final FieldLookup newFields;
     private long nestedPathBytes;
 
-    private UpdatedPaths(RawDocument before, RawDocument after) {
+    /** The size of MongoDB's oplog diff for the value compared last. A pipeline update reports a value whole unless that is less. */
+    private long diffBytes;
+
+    private UpdatedPaths(RawDocument before, RawDocument after, boolean descends) {
+        this.descends = descends;
         oldFields = new FieldLookup(before);
         newFields = new FieldLookup(after);
     }
 
     /** Compares two versions of a document. {@code operators} is empty for a pipeline update. */
     static BsonDocument between(RawDocument before, RawDocument after, RawDocument operators) {
-        UpdatedPaths paths = new UpdatedPaths(before, after);
+        UpdatedPaths paths = new UpdatedPaths(before, after, /* descends= */ true);
         paths.compareDocuments(new BsonArray(), before, after, targets(operators));
+        if (operators.isEmpty() && paths.diffBytes >= after.size()) {
+            // MongoDB reports a replacement here, so consumers never see nested paths or truncated arrays.
+            paths = new UpdatedPaths(before, after, /* descends= */ false);
+            paths.compareDocuments(new BsonArray(), before, after, List.of());
+        }
         return new BsonDocument(UPDATED, paths.updated)
                 .append(REMOVED, paths.removed)
                 .append(TRUNCATED, paths.truncated);
@@ -126,7 +144,12 @@ public final class UpdatedPaths {
             updated.add(path); // Only the field order changed.
             return;
         }
-        compareChildren(path, changed, targets);
+        long removedBytes = remaining.stream()
+                .mapToLong(name -> ELEMENT_BYTES + name.getBytes(StandardCharsets.UTF_8).length + 1L)
+                .sum();
+        diffBytes = EMPTY_DOCUMENT_BYTES
+                + (remaining.isEmpty() ? 0 : SECTION_BYTES + removedBytes)
+                + compareChildren(path, changed, targets);
     }
 
     private void compareArrays(BsonArray path, RawDocument before, RawDocument after, List<Target> targets) {
@@ -181,7 +204,10 @@ public final class UpdatedPaths {
         if (hasOld) {
             truncated.add(path);
         }
-        compareChildren(path, changed, targets);
+        diffBytes = EMPTY_DOCUMENT_BYTES
+                + ARRAY_MARK_BYTES
+                + (hasOld ? ARRAY_LENGTH_BYTES : 0)
+                + compareChildren(path, changed, targets);
     }
 
     /** Returns false if the parent must be reported whole, because nested paths have reached their limit. */
@@ -196,24 +222,52 @@ public final class UpdatedPaths {
         return nestedPathBytes <= Difference.MAX_NESTED_PATH_BYTES;
     }
 
-    private void compareChildren(BsonArray parent, List<Child> changed, List<Target> targets) {
+    /** Returns the bytes that the children add to the diff of their parent. */
+    private long compareChildren(BsonArray parent, List<Child> changed, List<Target> targets) {
         Map<String, List<Target>> byName = byPart(targets, parent.size());
+        long bytes = 0;
+        boolean hasUpdates = false;
+        boolean hasInserts = false;
         for (Child child : changed) {
             BsonArray path = extend(parent, child.name);
-            RawCursor before = child.before;
-            if (before == null || before.type() != child.after.type() || !(before.isDocument() || before.isArray())) {
-                updated.add(path);
+            bytes += ELEMENT_BYTES + child.after.nameLength();
+            if (descend(path, child, below(byName, child.name), targets.isEmpty())) {
+                bytes += 1 + diffBytes;
                 continue;
             }
-            List<Target> inner = below(byName, child.name);
-            if (inner.stream().anyMatch(target -> target.parts.size() == path.size() && !target.appends)) {
-                updated.add(path);
-            } else if (before.isDocument()) {
-                compareDocuments(path, before.document(), child.after.document(), inner);
-            } else {
-                compareArrays(path, before.document(), child.after.document(), inner);
-            }
+            updated.add(path);
+            bytes += child.after.valueSize() + (child.name.isInt32() ? 1 : 0);
+            hasUpdates |= child.name.isString() && child.before != null;
+            hasInserts |= child.name.isString() && child.before == null;
         }
+        return bytes + (hasUpdates ? SECTION_BYTES : 0) + (hasInserts ? SECTION_BYTES : 0);
+    }
+
+    /** Reports the changes inside a value, or returns false if it is to be reported whole. */
+    private boolean descend(BsonArray path, Child child, List<Target> targets, boolean pipeline) {
+        RawCursor before = child.before;
+        if (!descends
+                || before == null
+                || before.type() != child.after.type()
+                || !(before.isDocument() || before.isArray())
+                || targets.stream().anyMatch(target -> target.parts.size() == path.size() && !target.appends)) {
+            return false;
+        }
+        List<BsonArray> lists = List.of(updated, removed, truncated);
+        int[] sizes = {updated.size(), removed.size(), truncated.size()};
+        diffBytes = child.after.valueSize(); // Stays if the comparison reports the value whole.
+        if (before.isDocument()) {
+            compareDocuments(path, before.document(), child.after.document(), targets);
+        } else {
+            compareArrays(path, before.document(), child.after.document(), targets);
+        }
+        if (!pipeline || diffBytes < child.after.valueSize()) {
+            return true;
+        }
+        for (int i = 0; i < sizes.length; i++) {
+            lists.get(i).subList(sizes[i], lists.get(i).size()).clear();
+        }
+        return false;
     }
 
     /** Groups targets by their part at this depth. All positional operators are filed under {@code $}. */
