@@ -11,11 +11,9 @@ fails NamespaceExists
 when { listCollections: 1, filter: { name: "weather" }, nameOnly: true }
 docs
   { name: "weather", type: "timeseries" }
-differs Time series
 when { listIndexes: "weather" }
 docs
   { v: 2, key: { sensor: 1, ts: 1 }, name: "sensor_1_ts_1" }
-  { v: 2, key: { ts: 1 }, name: "ts_1" }
 when { insert: "weather", documents: [{ _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, sensor: { id: 5 }, t: 20 }, { _id: 2, ts: { $date: "2026-01-01T01:00:00Z" }, sensor: { id: 5 }, t: 22 }, { _id: 3, ts: { $date: "2026-01-02T00:00:00Z" }, sensor: { id: 6 }, t: 10 }] }
 then { n: 3 }
 differs Time series

@@ -92,7 +92,8 @@ public final class Sessions implements KnownSessions {
         return shown;
     }
 
-    private static RawDocument withUser(RawDocument lsid) {
+    /** Returns a session ID with its {@code uid}, which is omitted without authentication. */
+    public static RawDocument withUser(RawDocument lsid) {
         RawCursor user = lsid.find("uid");
         return user != null
                 ? lsid

@@ -7,6 +7,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.index.AccessMethod;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.timeseries.TimeSeries;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +71,18 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the indexes that clients see. The others serve the server, and never conflict with a client's. */
+    default List<IndexEntry> listedIndexes() {
+        return indexes().stream()
+                .filter(index -> !isInternal(index.definition()))
+                .toList();
+    }
+
+    default boolean isInternal(IndexDefinition index) {
+        return (isTimeSeries() && (index.isId() || index.name().equals(TimeSeries.EXPIRY_INDEX)))
+                || index.method() instanceof AccessMethod.Placement;
     }
 
     default IndexEntry idIndex() {

@@ -20,7 +20,7 @@ import org.bson.BsonDateTime;
  * @param term of the leadership that proposed it
  * @param header what happened
  * @param postImage the document after an insert or update
- * @param before the document before, where the collection keeps pre-images or is being moved
+ * @param before the document before, where the collection keeps pre-images or is being moved; otherwise only the identifying fields of a measurement
  */
 public record OplogRow(
         long time,

@@ -187,7 +187,17 @@ public final class CollectionWriter {
         changes.command(
                 entry.namespace(),
                 Optional.of(entry.uuid()),
-                new BsonDocument("drop", new BsonString(entry.namespace().collection())));
+                withSeriesOptions(
+                        entry,
+                        new BsonDocument(
+                                "drop", new BsonString(entry.namespace().collection()))));
+    }
+
+    /** Records the options of a time series, whose buckets {@code local.oplog.rs} shows as a collection of their own. */
+    private static BsonDocument withSeriesOptions(CollectionEntry entry, BsonDocument command) {
+        return entry.isTimeSeries()
+                ? command.append(STATE_BEFORE, new BsonDocument("collectionOptions", entry.options()))
+                : command;
     }
 
     /** Fills a temporary collection and then renames it. Throws NamespaceExists if the name is taken by then. */
@@ -325,12 +335,14 @@ public final class CollectionWriter {
             changes.command(
                     from,
                     Optional.of(source.uuid()),
-                    new BsonDocument("renameCollection", new BsonString(from.toString()))
-                            .append("to", new BsonString(to.toString()))
-                            .append(
-                                    "dropTarget",
-                                    target.<BsonValue>map(CollectionEntry::uuidValue)
-                                            .orElse(BsonBoolean.FALSE)));
+                    withSeriesOptions(
+                            source,
+                            new BsonDocument("renameCollection", new BsonString(from.toString()))
+                                    .append("to", new BsonString(to.toString()))
+                                    .append(
+                                            "dropTarget",
+                                            target.<BsonValue>map(CollectionEntry::uuidValue)
+                                                    .orElse(BsonBoolean.FALSE))));
             return true;
         });
     }
@@ -434,6 +446,14 @@ public final class CollectionWriter {
                             "indexOptions",
                             modification.index().orElseThrow().shown().apply(index.before())));
             BsonDocument logged = command.clone().append(STATE_BEFORE, before);
+            // As in MongoDB, the entry names the index: a tool cannot match key patterns as the server does.
+            Optional.ofNullable(modified.get()).ifPresent(index -> {
+                BsonDocument named =
+                        new BsonDocument("name", new BsonString(index.before().name()));
+                named.putAll(logged.getDocument("index", new BsonDocument()));
+                named.remove("keyPattern");
+                logged.put("index", named);
+            });
             parts.proposer().checkDiskFor(RawDocument.of(logged));
             changes.command(namespace, Optional.of(entry.uuid()), logged);
             return true;

@@ -263,7 +263,7 @@ public final class NodeCommands {
                 update,
                 new ValidateCommand(reading, member.parts().indexer(), member::context),
                 new ValidateMetadataCommand(member.views())));
-        all.add(new ApplyOpsCommand(create, List.copyOf(all)));
+        all.add(new ApplyOpsCommand(member.views(), create, List.copyOf(all)));
         return all;
     }
 

@@ -77,14 +77,14 @@ public final class IndexWriter {
             parts.guard().checkImplicitCreate(operation, namespace);
             createdCollection = new CollectionWriter(parts).createImplicitly(namespace, operation);
         }
-        int before = parts.views().catalog().get(namespace).indexes().size();
+        int before = parts.views().catalog().get(namespace).listedIndexes().size();
         List<Integer> others = new ArrayList<>();
         do {
             others.clear();
             buildAll(namespace, own -> begin(namespace, definitions, own, others, operation), operation);
         } while (!areReady(namespace, others, operation));
         return new Created(
-                before, parts.views().catalog().get(namespace).indexes().size(), createdCollection);
+                before, parts.views().catalog().get(namespace).listedIndexes().size(), createdCollection);
     }
 
     /** Indexes that can reject or delete documents count as an alteration of their collection. */
@@ -249,7 +249,7 @@ public final class IndexWriter {
                                 + " Requested index: %s, existing index: %s",
                         wanted.toDocument(), had.toDocument());
             }
-            if (had.isSameIndex(wanted)) {
+            if (had.isSameIndex(wanted) && (had.isId() || entry.isInternal(had) == entry.isInternal(wanted))) {
                 if (had.isId()) {
                     return true;
                 }
@@ -399,7 +399,7 @@ public final class IndexWriter {
             }
         }
         dropIf(namespace, index -> names.contains(index.name()), true, operation);
-        return entry.indexes().size();
+        return entry.listedIndexes().size();
     }
 
     /**
@@ -420,7 +420,7 @@ public final class IndexWriter {
                     false,
                     operation);
         }
-        return entry.map(found -> found.indexes().size()).orElse(0);
+        return entry.map(found -> found.listedIndexes().size()).orElse(0);
     }
 
     /** Drops all but the {@code _id} and shard key indexes, and returns the previous number of indexes. */
@@ -428,9 +428,11 @@ public final class IndexWriter {
         CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
         dropIf(
                 namespace,
-                index -> !index.definition().isId() && !ShardKeyIndexes.supports(entry.ownership(), index),
+                index -> !index.definition().isId()
+                        && !entry.isInternal(index.definition())
+                        && !ShardKeyIndexes.supports(entry.ownership(), index),
                 true,
                 operation);
-        return entry.indexes().size();
+        return entry.listedIndexes().size();
     }
 }

@@ -15,11 +15,14 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -27,6 +30,8 @@ import org.bson.BsonInt64;
 /** {@code local.oplog.rs}: the oplog as a capped collection, whose records are numbered by their times. */
 public final class Oplog implements ShownCollection {
     private static final Namespace NAME = new Namespace("local", "oplog.rs");
+
+    private static final int LAST_PART = Integer.MAX_VALUE;
 
     private final LongSupplier bytes;
 
@@ -61,6 +66,21 @@ public final class Oplog implements ShownCollection {
         return RecordId.of(ByteBuffer.allocate(Long.BYTES).putLong(time).array());
     }
 
+    /** The parts of a large write share a time. The last has the highest number, so that a reader can tell that it is done. */
+    private static RecordId id(long time, int part, int parts) {
+        return parts == 1
+                ? id(time)
+                : RecordId.of(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                        .putLong(time)
+                        .putInt(part == parts - 1 ? LAST_PART : part)
+                        .array());
+    }
+
+    private static int part(RecordId id) {
+        byte[] bytes = id.toByteArray();
+        return bytes.length == Long.BYTES ? LAST_PART : ByteBuffer.wrap(bytes).getInt(Long.BYTES);
+    }
+
     private static long time(RecordId id) {
         return ByteBuffer.wrap(id.toByteArray()).getLong();
     }
@@ -70,8 +90,9 @@ public final class Oplog implements ShownCollection {
         @Override
         public Walk<Stored> records(boolean backwards) {
             return backwards
-                    ? new EntryScan(OplogReader.backwards(view, proposalTime(bounds.high())), bounds, true)
-                    : from(bounds.low());
+                    ? new EntryScan(
+                            view, OplogReader.backwards(view, proposalTime(bounds.high())), bounds, true, _ -> true)
+                    : from(bounds.low(), _ -> true);
         }
 
         /** Returns the time of the first proposal that can have an entry at this time. */
@@ -84,14 +105,18 @@ public final class Oplog implements ShownCollection {
             }
         }
 
-        private Walk<Stored> from(long time) {
-            return new EntryScan(new OplogReader(view, time, 0), new TimeBounds(time, bounds.high()), false);
+        private Walk<Stored> from(long time, Predicate<RecordId> wanted) {
+            return new EntryScan(
+                    view, new OplogReader(view, time, 0), new TimeBounds(time, bounds.high()), false, wanted);
         }
 
         @Override
         public Walk<Stored> recordsAfter(Optional<RecordId> last) {
-            long behind = last.map(id -> time(id) + 1).orElse(0L);
-            return from(Long.compareUnsigned(behind, bounds.low()) > 0 ? behind : bounds.low());
+            long behind = last.map(id -> part(id) == LAST_PART ? time(id) + 1 : time(id))
+                    .orElse(0L);
+            return from(
+                    Long.compareUnsigned(behind, bounds.low()) > 0 ? behind : bounds.low(),
+                    id -> last.isEmpty() || time(id) != time(last.get()) || part(id) > part(last.get()));
         }
 
         @Override
@@ -108,7 +133,7 @@ public final class Oplog implements ShownCollection {
 
         @Override
         public Optional<RawDocument> fetch(RecordId id) {
-            try (Walk<Stored> walk = from(time(id))) {
+            try (Walk<Stored> walk = from(time(id), other -> time(other) != time(id) || other.equals(id))) {
                 return Optional.ofNullable(walk.next())
                         .filter(found -> found.id().equals(id))
                         .map(Stored::document);
@@ -123,13 +148,18 @@ public final class Oplog implements ShownCollection {
 
     /** Groups rows into entries. */
     private static final class EntryScan implements TailedSource.Walk<TailedSource.Stored> {
+        private final View view;
+        private final Predicate<RecordId> wanted;
+        private final Deque<TailedSource.Stored> parts = new ArrayDeque<>();
         private final OplogReader reader;
         private final TimeBounds bounds;
         private final boolean backwards;
         private Optional<OplogRow> ahead = Optional.empty();
         private boolean begun;
 
-        EntryScan(OplogReader reader, TimeBounds bounds, boolean backwards) {
+        EntryScan(View view, OplogReader reader, TimeBounds bounds, boolean backwards, Predicate<RecordId> wanted) {
+            this.view = view;
+            this.wanted = wanted;
             this.reader = reader;
             this.bounds = bounds;
             this.backwards = backwards;
@@ -137,6 +167,16 @@ public final class Oplog implements ShownCollection {
 
         @Override
         public TailedSource.Stored next() {
+            while (parts.isEmpty()) {
+                if (!readWrite()) {
+                    return null;
+                }
+            }
+            return backwards ? parts.removeLast() : parts.removeFirst();
+        }
+
+        /** Adds the entries of the next write to {@link #parts}. Returns false at the end. */
+        private boolean readWrite() {
             if (!begun) {
                 begun = true;
                 do {
@@ -145,7 +185,7 @@ public final class Oplog implements ShownCollection {
             }
             if (ahead.isEmpty() || bounds.isBeyond(ahead.get().entryTime(), backwards)) {
                 ahead = Optional.empty();
-                return null;
+                return false;
             }
             long time = ahead.get().entryTime();
             List<OplogRow> rows = new ArrayList<>();
@@ -156,7 +196,14 @@ public final class Oplog implements ShownCollection {
             if (backwards) {
                 Collections.reverse(rows);
             }
-            return new TailedSource.Stored(id(time), OplogEntry.of(rows));
+            List<RawDocument> entries = OplogEntry.of(rows, view.catalog());
+            for (int part = 0; part < entries.size(); part++) {
+                RecordId id = id(time, part, entries.size());
+                if (wanted.test(id)) {
+                    parts.add(new TailedSource.Stored(id, entries.get(part)));
+                }
+            }
+            return true;
         }
 
         @Override

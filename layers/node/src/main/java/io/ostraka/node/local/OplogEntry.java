@@ -1,145 +1,118 @@
 package io.ostraka.node.local;
 
 import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.OplogRow;
-import io.ostraka.node.collection.CollectionWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
-import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * An entry of {@code local.oplog.rs}: one row, or an {@code applyOps} of a batch or transaction.
- */
+/** Builds the entries of {@code local.oplog.rs} for one write: one operation, or {@code applyOps} for a batch or transaction. */
+@NullMarked
 final class OplogEntry {
     private static final long FORMAT = 2;
+    /** The type byte and the position of an array element. */
+    private static final int ELEMENT_BYTES = 12;
 
-    /** The place before the first entry of a transaction. */
-    private static final RawDocument NONE_BEFORE =
-            RawDocument.of(new BsonDocument("ts", new BsonTimestamp(0, 0)).append("t", new BsonInt64(-1)));
+    private final OplogRow first;
+    private final Optional<OplogRow.Statement> statement;
+    private final boolean transaction;
+    private final boolean moved;
 
-    private OplogEntry() {}
-
-    /** @param rows with one entry time, in order; at least one */
-    static RawDocument of(List<OplogRow> rows) {
-        OplogRow first = rows.getFirst();
-        Optional<OplogRow.Statement> statement = first.header().statement();
-        boolean transaction = statement
+    private OplogEntry(List<OplogRow> rows) {
+        first = rows.getFirst();
+        statement = first.header().statement();
+        transaction = statement
                 .filter(of -> of.number() == OplogRow.Statement.OF_TRANSACTION)
                 .isPresent();
-        RawBuilder entry = new RawBuilder(512);
-        statement.ifPresent(of -> entry.put("lsid", of.lsid()).put("txnNumber", of.txnNumber()));
-        if (rows.size() == 1 && !transaction) {
-            row(entry, first);
-            statement.ifPresent(of -> entry.put("stmtId", of.number()));
-        } else {
-            together(entry, rows);
-            if (rows.stream().allMatch(row -> row.header().moved())) {
-                entry.put("fromMigrate", true);
+        moved = rows.stream().allMatch(row -> row.header().moved());
+    }
+
+    /**
+     * Returns one entry, or several with the same {@code ts} if the operations exceed the size of a document, or a DDL operation on a time series needs several.
+     *
+     * @param rows with one entry time, in order; at least one
+     */
+    static List<RawDocument> of(List<OplogRow> rows, Catalog catalog) {
+        OplogEntry entry = new OplogEntry(rows);
+        List<RawDocument> operations = new ArrayList<>();
+        for (OplogRow row : rows) {
+            for (RawDocument operation : OplogOperations.of(row, catalog)) {
+                operations.add(row.header()
+                        .statement()
+                        .filter(of -> of.number() >= 0)
+                        .map(of -> new RawBuilder(operation.size() + 16)
+                                .elements(operation)
+                                .put("stmtId", of.number())
+                                .build())
+                        .orElse(operation));
             }
         }
-        entry.put("ts", new BsonTimestamp(first.entryTime()))
+        // mongodump must see a rename at the top level, because it cannot dump across one.
+        boolean separate = operations.size() == 1
+                || (rows.size() == 1 && entry.first.header().kind() == OplogRow.Kind.COMMAND);
+        return separate && !entry.transaction
+                ? operations.stream()
+                        .map(operation -> entry.finish(entry.begin().elements(operation), false))
+                        .toList()
+                : entry.split(operations);
+    }
+
+    private List<RawDocument> split(List<RawDocument> operations) {
+        List<RawDocument> parts = new ArrayList<>();
+        for (int next = 0; next < operations.size(); ) {
+            RawBuilder part = begin().put("op", "c")
+                    .put("ns", "admin.$cmd")
+                    .openDocument("o")
+                    .openArray("applyOps");
+            int position = 0;
+            do {
+                part.put(Integer.toString(position++), operations.get(next++));
+            } while (next < operations.size()
+                    && part.size() + operations.get(next).size() + ELEMENT_BYTES <= BatchReply.MAX_BYTES);
+            part.close();
+            if (transaction && next < operations.size()) {
+                part.put("partialTxn", true);
+            } else if (transaction && !parts.isEmpty()) {
+                part.put("count", (long) operations.size());
+            }
+            part.close();
+            if (moved) {
+                part.put("fromMigrate", true);
+            }
+            if (statement.isPresent() && !transaction) {
+                part.put("multiOpType", 1); // Tells a retryable batch from a transaction.
+            }
+            parts.add(finish(part, !parts.isEmpty()));
+        }
+        return parts;
+    }
+
+    private RawBuilder begin() {
+        RawBuilder entry = new RawBuilder(512);
+        statement.ifPresent(
+                of -> entry.put("lsid", Sessions.withUser(of.lsid())).put("txnNumber", of.txnNumber()));
+        return entry;
+    }
+
+    private RawDocument finish(RawBuilder entry, boolean continues) {
+        BsonTimestamp time = new BsonTimestamp(first.entryTime());
+        entry.put("ts", time)
                 .put("t", first.term())
                 .put("v", FORMAT)
                 .put("wall", new BsonDateTime(first.header().wallMillis()));
         if (statement.isPresent()) {
-            entry.put("prevOpTime", NONE_BEFORE);
+            entry.openDocument("prevOpTime")
+                    .put("ts", continues ? time : new BsonTimestamp(0, 0))
+                    .put("t", continues ? first.term() : -1L)
+                    .close();
         }
         return entry.build();
-    }
-
-    private static void together(RawBuilder entry, List<OplogRow> rows) {
-        RawBuilder operations = new RawBuilder(1_024);
-        for (int i = 0; i < rows.size(); i++) {
-            RawBuilder operation = new RawBuilder(256);
-            row(operation, rows.get(i));
-            rows.get(i)
-                    .header()
-                    .statement()
-                    .filter(of -> of.number() >= 0)
-                    .ifPresent(of -> operation.put("stmtId", of.number()));
-            operations.put(Integer.toString(i), operation.build());
-        }
-        RawDocument all = operations.build();
-        if (all.size() > BatchReply.MAX_BYTES) {
-            // No client would take it. Whoever needs it reads a change stream, which tells one document at a time.
-            entry.put("op", "n").put("ns", "").openDocument("o");
-            entry.put("msg", "A write with " + rows.size() + " changes is too large to be shown as one document")
-                    .close();
-            return;
-        }
-        entry.put("op", "c")
-                .put("ns", "admin.$cmd")
-                .openDocument("o")
-                .putArray("applyOps", all)
-                .close();
-    }
-
-    private static void row(RawBuilder entry, OplogRow row) {
-        OplogRow.Header header = row.header();
-        entry.put("op", header.kind().letter());
-        entry.put("ns", namespace(header));
-        header.collection().ifPresent(uuid -> entry.put("ui", new BsonBinary(uuid)));
-        switch (header.kind()) {
-            case INSERT -> {
-                entry.put("o", row.after().orElseThrow());
-                header.documentKey().ifPresent(key -> entry.put("o2", key));
-            }
-            case UPDATE -> {
-                RawDocument after = row.after().orElseThrow();
-                entry.put(
-                        "o",
-                        header.update()
-                                .map(paths -> UpdateEntry.of(paths, after))
-                                .orElse(after));
-                header.documentKey().ifPresent(key -> entry.put("o2", key));
-            }
-            case DELETE -> entry.put("o", header.documentKey().orElse(RawDocument.EMPTY));
-            case COMMAND -> {
-                RawDocument command = header.command().orElse(RawDocument.EMPTY);
-                entry.put("o", command(command));
-                RawCursor before = command.find(CollectionWriter.STATE_BEFORE);
-                if (before != null) {
-                    entry.value("o2", before);
-                }
-            }
-            case NOOP -> entry.put("o", header.command().orElse(RawDocument.EMPTY));
-        }
-        if (header.moved()) {
-            entry.put("fromMigrate", true);
-        }
-    }
-
-    private static String namespace(OplogRow.Header header) {
-        return switch (header.kind()) {
-            case COMMAND -> header.namespace().database() + ".$cmd";
-            case NOOP -> "";
-            default -> header.namespace().toString();
-        };
-    }
-
-    /** An index stands in its command by its fields. */
-    private static RawDocument command(RawDocument command) {
-        RawCursor spec = "createIndexes".equals(command.firstName()) ? command.find("spec") : null;
-        if (spec != null) {
-            return new RawBuilder(256)
-                    .put("createIndexes", command.find("createIndexes").string())
-                    .elements(spec.document())
-                    .build();
-        }
-        RawBuilder shown = new RawBuilder(command.size());
-        RawCursor field = command.cursor();
-        while (field.next()) {
-            if (!field.nameEquals(CollectionWriter.STATE_BEFORE)) {
-                shown.element(field);
-            }
-        }
-        return shown.build();
     }
 }

@@ -12,6 +12,7 @@ import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Effects;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
@@ -499,6 +500,9 @@ public final class ChangeList {
         Optional<RawDocument> image = keeps ? before : Optional.empty();
         if (image.isPresent()) {
             disk.addPreImage();
+        } else if (!moved && before.isPresent() && collection.isTimeSeries()) {
+            // local.oplog.rs names the bucket of the previous version.
+            image = Optional.of(new Buckets(collection).layout().identity(before.get()));
         }
         bytes += 128
                 + image.map(RawDocument::size).orElse(0)

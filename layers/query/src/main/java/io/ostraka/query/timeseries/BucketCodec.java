@@ -51,7 +51,8 @@ public final class BucketCodec {
         BsonDocument data = new BsonDocument();
         max.forEach((name, value) -> data.put(name, new BsonDocument("0", value)));
         // MongoDB bounds time range scans by the time inside _id. The digest keeps the _id distinct and stable.
-        UUID digest = UUID.nameUUIDFromBytes(RawDocument.of(measurement).toByteArray());
+        UUID digest = UUID.nameUUIDFromBytes(
+                series.identity(RawDocument.of(measurement)).toByteArray());
         ByteBuffer id = ByteBuffer.allocate(12)
                 .putInt((int) (start / 1_000))
                 .putLong(digest.getMostSignificantBits() ^ digest.getLeastSignificantBits());

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record TimeSeries(String timeField, Optional<String> metaField, long roundingSeconds) {
     public static final String BUCKETS_PREFIX = "system.buckets.";
+
+    /** The name of the unlisted index on the time field, which finds expired measurements. */
+    public static final String EXPIRY_INDEX = "$expiry";
 
     /** Reads the validated {@code timeseries} option of a collection. */
     public static TimeSeries of(BsonDocument options) {
@@ -121,5 +125,33 @@ public record TimeSeries(String timeField, Optional<String> metaField, long roun
         }
         children.forEach(child -> appendSorted(out, child));
         out.close();
+    }
+
+    /** Translates an index of buckets, as MongoDB's oplog has it, to the index of measurements that it stands for. */
+    public BsonDocument measurementIndex(BsonDocument bucketIndex) {
+        BsonDocument index = bucketIndex.clone();
+        if (index.remove("originalSpec") instanceof BsonDocument original) {
+            // The outer options include later changes by collMod.
+            Stream.of("key", "partialFilterExpression")
+                    .filter(original::containsKey)
+                    .forEach(name -> index.put(name, original.get(name)));
+            return index;
+        }
+        BsonDocument key = new BsonDocument();
+        measurementKey(index.getDocument("key", new BsonDocument()))
+                .forEach((path, value) -> key.put(
+                        path.replaceFirst("^(control\\.(min|max)|data)\\.", ""),
+                        value.equals(new BsonString("2dsphere_bucket")) ? new BsonString("2dsphere") : value));
+        return index.append("key", key);
+    }
+
+    /** Returns the fields of a measurement that determine the {@code _id} of its bucket. */
+    public RawDocument identity(RawDocument measurement) {
+        RawBuilder identity = new RawBuilder(64);
+        Stream.concat(Stream.of("_id", timeField), metaField.stream())
+                .map(measurement::find)
+                .filter(Objects::nonNull)
+                .forEach(identity::element);
+        return identity.build();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@code u<index>} or {@code s<index>}. Names are literal, so a diff cannot be expressed by update operators.
  */
 @NullMarked
-final class OplogDiff {
+public final class OplogDiff {
     private static final Pattern POSITION = Pattern.compile("[us](0|[1-9]\\d{0,8})");
 
     private final FieldLookup stored;
@@ -32,7 +32,7 @@ final class OplogDiff {
     }
 
     /** Throws if a diff is malformed, also in a part that a document does not reach. */
-    static void validate(RawDocument diff) {
+    public static void validate(RawDocument diff) {
         for (RawCursor part = diff.cursor(); part.next(); ) {
             String name = part.name();
             if (name.equals("d") || name.equals("u") || name.equals("i")) {
@@ -81,7 +81,7 @@ final class OplogDiff {
     }
 
     /** Applies a validated diff. As in MongoDB, it also applies to a later version of the document, so replay can repeat. */
-    static RawDocument apply(RawDocument document, RawDocument diff) {
+    public static RawDocument apply(RawDocument document, RawDocument diff) {
         return RequestMemory.current().withDecoded(0, () -> {
             OplogDiff patch = new OplogDiff(document, diff);
             patch.appendFields(document, diff);

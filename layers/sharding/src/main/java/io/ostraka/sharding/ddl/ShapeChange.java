@@ -10,6 +10,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
@@ -207,6 +208,7 @@ sealed interface ShapeChange {
                 return named;
             }
             return indexes(shape).stream()
+                    .filter(index -> !name(index).equals(TimeSeries.EXPIRY_INDEX))
                     .filter(index -> which.isDocument()
                             ? fields(index.getDocument("key")).equals(fields(which.asDocument()))
                             : !isId(index) && !supports(index))

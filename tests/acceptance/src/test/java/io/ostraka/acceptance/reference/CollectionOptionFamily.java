@@ -2,7 +2,6 @@ package io.ostraka.acceptance.reference;
 
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /** A create, then collMod or a second create, followed by the listings. */
@@ -73,14 +72,7 @@ final class CollectionOptionFamily implements Family {
         String ostraka = difference.ostraka().messages().toString();
         boolean validator = mongodb.contains("'timeseries' is not allowed with 'validat")
                 || mongodb.contains("time-series collection: validat");
-        boolean expiryIndex = difference.kind() == Difference.Kind.VALUE
-                && AggregationDifferences.differsOnlyBy(
-                        difference,
-                        (theirs, ours) -> ours.isArray()
-                                && theirs.equals(new BsonArray(ours.asArray().stream()
-                                        .filter(index -> !index.toString().contains("\"t_1\""))
-                                        .toList())));
-        if (validator || expiryIndex) {
+        if (validator) {
             return Optional.of("Time series");
         }
         boolean ignoredByMongodb = ostraka.contains("option not supported on a view: '");

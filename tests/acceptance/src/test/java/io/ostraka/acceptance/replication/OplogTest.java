@@ -116,7 +116,7 @@ class OplogTest {
                 .containsExactly("c", "i", "u", "u", "u", "d", "c", "c");
         assertThat(each(entries, entry -> entry.get("o")))
                 .containsExactly(
-                        Document.parse("{create: 'things'}"),
+                        Document.parse("{create: 'things', idIndex: {v: 2, key: {_id: 1}, name: '_id_'}}"),
                         Document.parse("{_id: 1, a: {b: 1, c: 2}, l: [1], x: 'was'}"),
                         Document.parse("{$v: 2, diff: {d: {x: false}, i: {e: 'new'},"
                                 + " sa: {d: {c: false}, u: {b: 5}, i: {d: 1}}}}"),

@@ -330,7 +330,7 @@ class SlowOperationsTest {
             insert("plain", 10_000, "");
             world.slowLargeWrites(0, Duration.ofSeconds(70));
             run("admin", "{setShardKey: 'd.plain', key: {country: 1, _id: 1}, default: {country: 'ZZ'}}");
-            assertThat(run("d", "{listIndexes: 'plain'}").toJson()).contains("placement_");
+            assertThat(run("d", "{collStats: 'plain'}").toJson()).contains("placement_");
         });
     }
 

@@ -188,7 +188,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
         }
         RawDocument pattern = wanted.keyPattern().orElseThrow();
         List<IndexField> fields = IndexDefinition.fields(pattern);
-        List<IndexEntry> found = entry.indexes().stream()
+        List<IndexEntry> found = entry.listedIndexes().stream()
                 .filter(index -> index.definition().fields().equals(fields))
                 .toList();
         if (found.isEmpty()) {

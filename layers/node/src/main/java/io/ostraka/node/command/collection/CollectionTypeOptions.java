@@ -12,6 +12,7 @@ import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -244,7 +245,7 @@ final class CollectionTypeOptions {
             indexes.add(index(series.getString("metaField").getValue(), time));
         }
         if (options.containsKey("expireAfterSeconds")) {
-            indexes.add(index(time));
+            indexes.add(index(time).withName(TimeSeries.EXPIRY_INDEX));
         }
         return indexes;
     }

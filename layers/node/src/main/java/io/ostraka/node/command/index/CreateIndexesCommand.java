@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.FormatVersion;
@@ -16,6 +17,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Implements {@code createIndexes}, and waits until the indexes are ready.
@@ -51,9 +53,14 @@ public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesReq
 
     @Override
     public RawDocument run(CreateIndexesRequest request, Operation operation) {
-        Namespace namespace = new Namespace(request.database(), request.collection());
+        Namespace named = new Namespace(request.database(), request.collection());
+        // mongorestore creates the indexes that it finds in MongoDB's oplog on the buckets.
+        Optional<Buckets> buckets = Buckets.of(views.catalog(), named);
+        Namespace namespace = buckets.map(found -> found.series().namespace()).orElse(named);
         guard.arrive(operation, namespace);
         List<RawDocument> specs = request.indexes().stream()
+                .map(spec -> buckets.map(found -> RawDocument.of(found.layout().measurementIndex(spec.toBson())))
+                        .orElse(spec))
                 .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
                 .toList();
         List<IndexDefinition> definitions = IndexSpecs.resolve(views.catalog(), format.current(), namespace, specs);

@@ -55,7 +55,7 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
         CollectionEntry entry = views.catalog().get(namespace);
         List<IndexField> fields = IndexDefinition.fields(pattern);
         entry.checkIsCollection();
-        List<String> names = entry.indexes().stream()
+        List<String> names = entry.listedIndexes().stream()
                 .filter(index -> index.definition().fields().equals(fields))
                 .map(IndexEntry::name)
                 .distinct()

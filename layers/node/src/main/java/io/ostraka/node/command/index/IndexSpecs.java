@@ -24,7 +24,7 @@ public final class IndexSpecs {
             Catalog catalog, int formatVersion, Namespace namespace, List<RawDocument> specs) {
         Optional<CollectionEntry> collection = catalog.find(namespace);
         List<IndexDefinition> present = new ArrayList<>();
-        collection.ifPresent(entry -> entry.indexes().forEach(index -> present.add(index.definition())));
+        collection.ifPresent(entry -> entry.listedIndexes().forEach(index -> present.add(index.definition())));
         List<IndexDefinition> definitions = new ArrayList<>();
         for (RawDocument spec : specs) {
             IndexDefinition definition = IndexDefinition.parse(spec);
@@ -52,7 +52,9 @@ public final class IndexSpecs {
                 throw ErrorCode.CANNOT_CREATE_INDEX.because(
                         "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
             }
-            checkNoEquivalent(present, definition);
+            if (collection.isEmpty() || !collection.get().isInternal(definition)) {
+                checkNoEquivalent(present, definition);
+            }
             present.add(definition);
             definitions.add(definition);
         }

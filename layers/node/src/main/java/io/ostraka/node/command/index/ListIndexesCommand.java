@@ -42,10 +42,8 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             ReadableCollection entry = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
-            shown = entry.indexes().stream()
+            shown = entry.listedIndexes().stream()
                     .filter(IndexEntry::isReady)
-                    .filter(index ->
-                            !entry.isTimeSeries() || !index.definition().isId())
                     .map(index -> shown(entry, index))
                     .toList();
         }

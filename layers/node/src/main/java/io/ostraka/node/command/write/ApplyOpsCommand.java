@@ -1,11 +1,9 @@
 package io.ostraka.node.command.write;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
-import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -14,8 +12,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.command.collection.CreateCommand;
-import io.ostraka.query.update.UpdateParser;
+import io.ostraka.node.view.Views;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;
-import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
@@ -33,13 +31,21 @@ import org.bson.BsonString;
  * <pre>{ applyOps: [ { op: "i" | "u" | "d" | "c" | "n", ns, o, o2?, ui? }, … ] }  →  { applied, results: [ true, … ] }</pre>
  */
 public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
+    private final Views views;
     private final CreateCommand create;
+    private final InsertCommand insert;
     private final Map<String, Command<?>> commands = new HashMap<>();
 
-    public ApplyOpsCommand(CreateCommand create, List<Command<?>> commands) {
+    public ApplyOpsCommand(Views views, CreateCommand create, List<Command<?>> commands) {
         super(CrudSpecs.APPLY_OPS.withParser(ApplyOpsCommand::parseRequest));
         this.create = create;
+        this.views = views;
         commands.forEach(each -> this.commands.put(each.name(), each));
+        insert = commands.stream()
+                .filter(InsertCommand.class::isInstance)
+                .map(InsertCommand.class::cast)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static List<RawDocument> parseRequest(Fields fields) {
@@ -77,135 +83,50 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
 
     private void apply(Fields entry, Operation operation) {
         String kind = entry.requiredString("op");
-
         String name = entry.requiredString("ns");
         RawDocument object = entry.requiredDocument("o");
+        ReplayedWrites writes = new ReplayedWrites(commands, operation);
+        ReplayedDdl ddl = new ReplayedDdl(views, create, writes, name.substring(0, Math.max(0, name.indexOf('.'))));
         if (kind.equals("c")) {
-            command(name.substring(0, Math.max(0, name.indexOf('.'))), object, entry, operation);
+            ddl.command(object.toBson(), Optional.ofNullable(entry.raw("ui")).map(ApplyOpsCommand::uuid));
             return;
         }
         Namespace namespace = Namespace.parse(name);
+        boolean ofViews = namespace.collection().equals(ReplayedDdl.VIEWS);
+        Optional<BucketReplay> buckets = Buckets.of(views.catalog(), namespace)
+                .map(found -> new BucketReplay(
+                        found,
+                        insert.restoredBuckets(found),
+                        writes,
+                        operation.deadline().clock().wallMillis()));
         switch (kind) {
-            case "i" -> insert(namespace, object, operation);
-            case "u" -> update(namespace, entry.requiredDocument("o2"), object, operation);
-            case "d" ->
-                run(
-                        namespace,
-                        "delete",
-                        new RawBuilder()
-                                .openArray("deletes")
-                                .openDocument("0")
-                                .put("q", object)
-                                .put("limit", 1)
-                                .close()
-                                .close(),
-                        operation);
-            default -> throw ErrorCode.BAD_VALUE.because("applyOps: 'op' must be i, u, d, c or n, not '%s'", kind);
-        }
-    }
-
-    /** Replaces an existing document, so that replay is idempotent. */
-    private void insert(Namespace namespace, RawDocument document, Operation operation) {
-        RawCursor id = document.find("_id");
-        if (id == null || namespace.collection().startsWith("system.buckets.")) {
-            run(
-                    namespace,
-                    "insert",
-                    new RawBuilder()
-                            .openArray("documents")
-                            .put("0", document)
-                            .close()
-                            .put("bypassEmptyTsReplacement", true),
-                    operation);
-            return;
-        }
-        write(namespace, new RawBuilder().element(id).build(), document, true, operation);
-    }
-
-    private void update(Namespace namespace, RawDocument which, RawDocument object, Operation operation) {
-        RawCursor diff = object.find("diff");
-        if (object.find("$v") == null) {
-            write(namespace, which, object, true, operation);
-        } else if (diff != null && diff.isDocument()) {
-            write(
-                    namespace,
-                    new RawBuilder().put("q", which).putArray("u", UpdateParser.stagesApplying(object)),
-                    operation);
-        } else {
-            RawBuilder operators = new RawBuilder(object.size());
-            for (RawCursor field = object.cursor(); field.next(); ) {
-                if (!field.nameEquals("$v")) {
-                    operators.element(field);
+            case "i" -> {
+                if (ofViews) {
+                    ddl.putView(object, object);
+                } else {
+                    buckets.ifPresentOrElse(replay -> replay.insert(object), () -> writes.upsert(namespace, object));
                 }
             }
-            write(namespace, which, operators.build(), false, operation);
+            case "u" -> {
+                RawDocument which = entry.requiredDocument("o2");
+                if (ofViews) {
+                    ddl.putView(which, object);
+                } else {
+                    buckets.ifPresentOrElse(
+                            replay -> replay.update(which, object), () -> writes.update(namespace, which, object));
+                }
+            }
+            case "d" -> {
+                if (ofViews) {
+                    ddl.deleteView(object);
+                } else {
+                    buckets.ifPresentOrElse(
+                            replay -> replay.delete(object, entry.document("o2")),
+                            () -> writes.delete(namespace, List.of(object)));
+                }
+            }
+            default -> throw ErrorCode.BAD_VALUE.because("applyOps: 'op' must be i, u, d, c or n, not '%s'", kind);
         }
-    }
-
-    private void write(
-            Namespace namespace, RawDocument which, RawDocument update, boolean upsert, Operation operation) {
-        write(namespace, new RawBuilder().put("q", which).put("u", update).put("upsert", upsert), operation);
-    }
-
-    private void write(Namespace namespace, RawBuilder statement, Operation operation) {
-        run(
-                namespace,
-                "update",
-                new RawBuilder()
-                        .openArray("updates")
-                        .put("0", statement.build())
-                        .close()
-                        .put("bypassDocumentValidation", true)
-                        .put("bypassEmptyTsReplacement", true),
-                operation);
-    }
-
-    private void run(Namespace namespace, String name, RawBuilder words, Operation operation) {
-        RawDocument body = new RawBuilder()
-                .put(name, namespace.collection())
-                .elements(words.build())
-                .build();
-        RawDocument reply = run(commands.get(name), new Fields(name, namespace.database(), body, Map.of()), operation);
-        RawCursor errors = reply.find("writeErrors");
-        if (errors != null) {
-            BsonDocument error =
-                    errors.value().asArray().getFirst().asDocument().clone();
-            error.remove("index");
-            throw CommandException.fromReply(error);
-        }
-    }
-
-    private static <R> RawDocument run(Command<R> command, Fields fields, Operation operation) {
-        return command.run(command.parse(fields), operation);
-    }
-
-    private void command(String database, RawDocument body, Fields entry, Operation operation) {
-        String name = String.valueOf(body.firstName());
-        Fields fields = new Fields(name, database, body, Map.of());
-        if (name.equals("create")) {
-            var unused = create.run(
-                    CreateRequest.parse(fields),
-                    Optional.ofNullable(entry.raw("ui")).map(ApplyOpsCommand::uuid),
-                    operation);
-            return;
-        }
-        if (name.equals("renameCollection")) {
-            // The oplog identifies the dropped target by its UUID.
-            RawCursor target = body.find("dropTarget");
-            boolean drop = target != null && !target.value().equals(org.bson.BsonBoolean.FALSE);
-            RawDocument rename = new RawBuilder()
-                    .put("renameCollection", fields.ownString())
-                    .put("to", fields.requiredString("to"))
-                    .put("dropTarget", drop)
-                    .build();
-            fields = new Fields(name, "admin", rename, Map.of());
-        }
-        Command<?> command = commands.get(name);
-        if (command == null || command.needs().kind() != CommandRequirements.Kind.WRITE) {
-            throw ErrorCode.BAD_VALUE.because("applyOps does not support the command '%s'", name);
-        }
-        // collMod writes its operation's request to the oplog.
-        var _ = run(command, fields, operation.part(operation.command(), fields.body(), operation.options()));
     }
 
     private static UUID uuid(RawCursor value) {

@@ -17,6 +17,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.HeldSession;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.WriteError;
@@ -40,6 +41,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     private final PlacementGuard guard;
     private final Function<Bypass, Inserter> inserters;
     private final SessionWriter sessions;
+    private final RestoredBuckets restored = new RestoredBuckets();
 
     public InsertCommand(
             Views views, PlacementGuard guard, Function<Bypass, Inserter> inserters, SessionWriter sessions) {
@@ -75,11 +77,27 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
         if (buckets.series().ownership().isPresent()) {
             throw ILLEGAL_OPERATION.because("%s is sharded: insert its buckets through a router", series);
         }
+        markIfEmpty(buckets);
+        request.documents().forEach(bucket -> restored.put(buckets.series().uuid(), bucket));
         return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
             InsertOutcome outcome =
                     inserters.apply(request.bypass()).insert(series, measurements, request.ordered(), operation);
             return WriteReply.finish(new RawBuilder(), outcome.errors());
         });
+    }
+
+    /** Returns the buckets that inserts have unpacked, for replaying the oplog of this time series. */
+    RestoredBuckets restoredBuckets(Buckets buckets) {
+        markIfEmpty(buckets);
+        return restored;
+    }
+
+    private void markIfEmpty(Buckets buckets) {
+        try (View view = views.open()) {
+            if (view.totals(buckets.series()).documents() == 0) {
+                restored.markEmpty(buckets.series().uuid());
+            }
+        }
     }
 
     private RawDocument numbered(InsertRequest request, Namespace namespace, HeldSession session, Operation operation) {

@@ -1,0 +1,68 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.core.bson.RawDocument;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.UUID;
+import org.bson.BsonObjectId;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The buckets that a restore has most recently unpacked. MongoDB logs an insert into an open bucket as a change of its compressed
+ * bytes, which the measurements alone cannot reproduce. Thread-safe.
+ */
+@NullMarked
+final class RestoredBuckets {
+    private static final long MAX_BYTES = 32 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+    private static final int MAX_COMPLETE_SERIES = 10_000;
+
+    private record Key(UUID series, BsonValue bucket) {}
+
+    private final SequencedMap<Key, RawDocument> buckets = new LinkedHashMap<>();
+    private final Set<UUID> complete = new HashSet<>();
+    private long bytes;
+
+    /** Records that a time series has no measurements, so that every later bucket is known until one is evicted. */
+    synchronized void markEmpty(UUID series) {
+        if (complete.size() == MAX_COMPLETE_SERIES) {
+            complete.clear();
+        }
+        complete.add(series);
+    }
+
+    /** Whether a bucket that {@link #get} does not find was never restored. */
+    synchronized boolean isComplete(UUID series) {
+        return complete.contains(series);
+    }
+
+    synchronized Optional<RawDocument> get(UUID series, BsonValue id) {
+        return Optional.ofNullable(buckets.get(new Key(series, id)));
+    }
+
+    synchronized void put(UUID series, RawDocument bucket) {
+        if (!(bucket.get("_id") instanceof BsonObjectId id)) {
+            return;
+        }
+        remove(series, id);
+        // The copy does not keep the request's buffer alive.
+        buckets.put(new Key(series, id), RawDocument.of(bucket.toByteArray().clone()));
+        bytes += bucket.size() + ENTRY_OVERHEAD_BYTES;
+        while (bytes > MAX_BYTES) {
+            Key oldest = buckets.firstEntry().getKey();
+            complete.remove(oldest.series);
+            remove(oldest.series, oldest.bucket);
+        }
+    }
+
+    synchronized void remove(UUID series, BsonValue id) {
+        RawDocument removed = buckets.remove(new Key(series, id));
+        if (removed != null) {
+            bytes -= removed.size() + ENTRY_OVERHEAD_BYTES;
+        }
+    }
+}
