@@ -137,7 +137,11 @@ final class OplogOperations {
                 }
                 command(command, Optional.empty());
             }
-            case "create" -> command(withIdIndex(ListedOptions.of(command)), Optional.empty());
+            case "create" -> {
+                command.computeIfPresent(
+                        "expireAfterSeconds", (_, seconds) -> new BsonInt64((long) Values.toDouble(seconds)));
+                command(withIdIndex(ListedOptions.of(command)), Optional.empty());
+            }
             case "renameCollection" ->
                 series.ifPresentOrElse(
                         _ -> renameSeries(

@@ -77,13 +77,14 @@ class OplogReplayTest {
                 .flatMap(List::stream)
                 .map(text -> text.substring(0, Math.min(text.length(), 250)))
                 .collect(Collectors.joining("\n  "));
+        String preserve = dumpedAfter == 0 && seed % 2 == 0 ? "--preserveUUID" : "--maintainInsertionOrder";
         State ofMongodb = record(mongodb, "mongodb", steps, dumpedAfter);
         State ofOstraka = record(ostraka, "ostraka", steps, dumpedAfter);
-        State reference = restore(mongodb, "mongodb");
+        State reference = restore(mongodb, "mongodb", preserve);
         Map<String, State> restored = new TreeMap<>(Map.of(
-                "MongoDB to Ostraka", restore(ostraka, "mongodb"),
-                "Ostraka to Ostraka", restore(ostraka, "ostraka"),
-                "Ostraka to MongoDB", restore(mongodb, "ostraka")));
+                "MongoDB to Ostraka", restore(ostraka, "mongodb", preserve),
+                "Ostraka to Ostraka", restore(ostraka, "ostraka", preserve),
+                "Ostraka to MongoDB", restore(mongodb, "ostraka", preserve)));
         restored.forEach((direction, state) -> {
             String fault = fault(state, direction.startsWith("Ostraka") ? ofOstraka : ofMongodb, reference, ofMongodb);
             String outcome;
@@ -166,13 +167,15 @@ class OplogReplayTest {
         }
     }
 
-    private State restore(String uri, String name) throws Exception {
+    private State restore(String uri, String name, String option) throws Exception {
         try (Server server = new Server(uri, DATABASE)) {
             clear(server);
             String error = tool(
                     "mongorestore",
                     uri,
                     "--stopOnError",
+                    "--drop",
+                    option,
                     "--bypassDocumentValidation",
                     "--oplogReplay",
                     "--oplogFile=" + name + "-oplog/local/oplog.rs.bson",

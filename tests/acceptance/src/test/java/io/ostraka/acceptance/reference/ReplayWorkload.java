@@ -12,7 +12,7 @@ final class ReplayWorkload {
         {create: 'capped', capped: true, size: 8192, max: 3}
         {create: 'clustered', clusteredIndex: {key: {_id: 1}, unique: true}}
         {create: 'view', viewOn: 'a', pipeline: [{$match: {n: 1}}]}
-        {create: 'series', timeseries: {timeField: 't', metaField: 'm'}, expireAfterSeconds: 1000000000}
+        {create: 'series', timeseries: {timeField: 't', metaField: 'm'}}
         {insert: 'series', documents: [{_id: -1, t: {$date: 1700000000000}, m: 1, x: 1}, {_id: -2, t: {$date: 1700000001000}, m: 2, x: 1}]}
         """;
 
@@ -151,9 +151,9 @@ final class ReplayWorkload {
                                 "capped: true, size: 4096",
                                 "validator: {n: {$gt: 0}}, validationAction: 'warn'",
                                 "changeStreamPreAndPostImages: {enabled: true}"),
-                "create: 'later', timeseries: {timeField: 't', metaField: 'm', granularity: 'minutes'}",
-                "create: 'second', viewOn: '" + random.word("a view") + "', pipeline: [{$project: {n: 1}}]"
-                        + random.maybe(30, ", collation: {locale: 'fr'}"),
+                "create: 'later', timeseries: {timeField: 't', metaField: 'm', granularity: 'minutes'}, expireAfterSeconds: 1000000000",
+                "create: 'second', pipeline: [{$project: {n: 1}}], viewOn: "
+                        + random.pick("'view'", "'a'", "'a', collation: {locale: 'fr'}"),
                 "collMod: 'view', viewOn: 'b', pipeline: [{$limit: 5}]",
                 "drop: '" + random.word("a b view second series capped") + "'",
                 "createIndexes" + name + ", indexes: ["

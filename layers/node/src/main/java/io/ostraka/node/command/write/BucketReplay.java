@@ -7,7 +7,6 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.timeseries.BucketCodec;
-import io.ostraka.query.timeseries.BucketDiff;
 import io.ostraka.query.timeseries.TimeSeries;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -1,7 +1,9 @@
-package io.ostraka.query.timeseries;
+package io.ostraka.node.command.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.timeseries.BucketCodec;
+import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.update.OplogDiff;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -15,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the diff of an oplog entry to a bucket. In {@code sdata.b}, {@code {o, d}} replaces a compressed column from offset o. */
 @NullMarked
-public final class BucketDiff {
+final class BucketDiff {
     private BucketDiff() {}
 
     /** Returns the bucket itself if it already has the measurements that the diff appends. */
-    public static RawDocument apply(TimeSeries series, RawDocument bucket, RawDocument diff) {
+    static RawDocument apply(TimeSeries series, RawDocument bucket, RawDocument diff) {
         BsonDocument plain = diff.toBson().clone();
         BsonDocument stored = bucket.toBson();
         if (!(plain.get("sdata") instanceof BsonDocument data && data.remove("b") instanceof BsonDocument columns)) {
