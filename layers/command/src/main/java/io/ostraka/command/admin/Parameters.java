@@ -5,12 +5,14 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -146,10 +148,24 @@ public final class Parameters {
 
     /** Adds MongoDB's other parameters for a program, applies the startup values and logs unknown names. */
     void start(String program) {
+        Set<String> implemented = Set.copyOf(byName.keySet());
         UnimplementedParameters.of(program).forEach(parameter -> byName.putIfAbsent(parameter.name(), parameter));
         given.forEach((name, text) -> {
             if (byName.containsKey(name)) {
-                BsonValue unused = store(byName.get(name), value(text));
+                try {
+                    BsonValue unused = store(byName.get(name), value(text));
+                } catch (CommandException e) {
+                    if (implemented.contains(name)) {
+                        throw e;
+                    }
+                    // Release 0.3.0 started with any value of these.
+                    LogEvent.log(
+                            LOG.atWarn().addKeyValue("startupWarning", true),
+                            20_001_964,
+                            "Starting without --setParameter {name}, which has no effect: {reason}",
+                            name,
+                            e.getMessage());
+                }
             } else {
                 LogEvent.log(LOG.atWarn(), 20_000_071, "Ignoring unknown --setParameter {name}", name);
             }
@@ -167,7 +183,7 @@ public final class Parameters {
             try {
                 return BsonDocument.parse("{v: " + text + "}").get("v");
             } catch (JsonParseException | BsonInvalidOperationException e) {
-                throw BAD_VALUE.because("The --setParameter value %s is not valid JSON: %s", text, e.getMessage());
+                throw BAD_VALUE.because("The --setParameter value is not valid JSON: %s", e.getMessage());
             }
         }
         return text.equals("true") || text.equals("false")

@@ -45,7 +45,7 @@ final class UnimplementedParameters {
             BsonValue value = converted(given);
             if (treatment.equals("rejected") && !Parameters.areEqual(value, initial)) {
                 throw BAD_VALUE.because(
-                        "Parameter %s is not supported, and ignoring it would weaken security or change results. Remove it.",
+                        "Parameter %s is not supported. The server does not provide the protection or behavior that it asks for.",
                         name);
             }
             boolean fits = initial.isNull()
