@@ -25,6 +25,15 @@ record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
         ids = Map.copyOf(ids);
     }
 
+    /** Returns an ID for a member that has never run. No data directory has it, because its UUID version is 0. */
+    static UUID placeholder(UUID random) {
+        return new UUID(0, random.getLeastSignificantBits());
+    }
+
+    static boolean isPlaceholder(UUID id) {
+        return id.getMostSignificantBits() == 0;
+    }
+
     /** A set of one, before anybody has configured it. */
     static KnownSet alone(SetConfig config, UUID self) {
         return new KnownSet(config, Map.of(config.members().getFirst().id(), self));

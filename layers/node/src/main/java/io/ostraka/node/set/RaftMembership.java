@@ -11,7 +11,6 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,16 +48,15 @@ final class RaftMembership {
         follow(Set.of(), operation);
     }
 
-    /** Follows a reconfiguration, without waiting for the initial sync of members that were configured before it or are not running. */
-    void followChange(KnownSet before, KnownSet after, List<UUID> absent, Operation operation) {
+    /** Follows a reconfiguration, without waiting for the initial sync of members that were configured before it. */
+    void followChange(KnownSet before, KnownSet after, Operation operation) {
         // A removal waits for the missing voters, or the remaining ones might not be a majority.
         boolean removes = !after.ids().values().containsAll(before.ids().values());
         Set<UUID> skipped = before.ids().values().stream()
                 .filter(id -> after.member(id)
                         .filter(member -> !removes || !member.votes())
                         .isPresent())
-                .collect(Collectors.toCollection(HashSet::new));
-        skipped.addAll(absent);
+                .collect(Collectors.toSet());
         lockBeforeInitialSync(operation);
         try {
             if (followAlone(skipped, operation)) {
@@ -293,7 +291,9 @@ final class RaftMembership {
         boolean lacksVoter = false;
         for (SetConfig.Member member : known.config().members()) {
             UUID id = Objects.requireNonNull(known.ids().get(member.id()));
-            if (present.stream().noneMatch(there -> there.id().equals(id))) {
+            // A member that has never run must not keep removed members in the group, where they would still vote.
+            if (!KnownSet.isPlaceholder(id)
+                    && present.stream().noneMatch(there -> there.id().equals(id))) {
                 lacksVoter |= member.votes();
                 if (skipped.contains(id)) {
                     continue;

@@ -305,7 +305,8 @@ public final class SetChanges {
         before.keySet()
                 .removeIf(id ->
                         !sameHost(present, wanted, id) && !(force && startsLater(present, wanted, id, operation)));
-        absent.forEach(id -> before.put(id, set.parts().ids().uuid()));
+        absent.forEach(
+                id -> before.put(id, KnownSet.placeholder(set.parts().ids().uuid())));
         KnownSet next = identify(wanted, before, operation);
         if (next.member(set.parts().self()).isEmpty()) {
             throw NODE_NOT_FOUND.because(
@@ -332,7 +333,7 @@ public final class SetChanges {
         SetConfig changed = wanted.with(wanted.version(), set.term())
                 .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);
-        membership.followChange(previous, next, absent.stream().map(before::get).toList(), operation);
+        membership.followChange(previous, next, operation);
     }
 
     private ObjectId newSetId() {

@@ -74,6 +74,23 @@ class QuorumCheckTest {
     }
 
     @Test
+    void aVoterThatNeverRanDoesNotKeepRemovedMembersInTheMajority(@TempDir Path root) {
+        try (LocalMembers local = new LocalMembers()) {
+            List<Node> nodes = local.replicaSet(Kind.ALONE, root, 4);
+            Node primary = nodes.getFirst();
+            reconfigure(
+                    primary,
+                    members -> members.set(
+                            3, new Document("_id", 8).append("host", "127.0.0.1:" + ChildProcess.freePorts(1))));
+            reconfigure(primary, members -> members.remove(2));
+            nodes.subList(2, 4).forEach(Node::close);
+            ReplicaSets.data(primary.client())
+                    .withWriteConcern(WriteConcern.MAJORITY)
+                    .insertOne(new Document());
+        }
+    }
+
+    @Test
     void aMovedVoterStaysReachableWhileItsRemovalWaits(@TempDir Path root) {
         try (LocalMembers local = new LocalMembers()) {
             List<Node> nodes = local.replicaSet(Kind.ALONE, root, 3);
