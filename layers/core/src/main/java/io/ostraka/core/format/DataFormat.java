@@ -37,6 +37,8 @@ public enum DataFormat {
     GLOBAL_INDEX_COLL_MOD(7),
     /** Shards can check a resharding whose unique indexes are not global yet. */
     GLOBAL_INDEXES_FOR_RESHARDING(7),
+    /** An earlier primary could neither update nor delete a document with such a value in a 2d index. */
+    WRAPPED_AND_BORDER_LOCATIONS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
     INERT_INDEX_OPTIONS(7);
 

@@ -149,7 +149,7 @@ public final class Member implements AutoCloseable {
                 views,
                 new Terms(set.group(), views),
                 new Proposer(set.group(), clock, reserve, () -> machine.state().preparedBytes()),
-                new Indexer(context(() -> {})),
+                new Indexer(context(() -> {}), set.format()::current),
                 Validators.in(() -> context(() -> {})),
                 settings.guard(),
                 transactions::overtaken,

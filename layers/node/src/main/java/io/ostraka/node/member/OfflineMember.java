@@ -158,7 +158,7 @@ public final class OfflineMember implements AutoCloseable {
                     views,
                     new Terms(group, views),
                     new Proposer(group, clock, new DiskReserve(folder::freeBytes, 0, Clock.SYSTEM), () -> 0),
-                    new Indexer(context),
+                    new Indexer(context, () -> DataFormat.LATEST),
                     Validators.in(() -> context),
                     PlacementGuard.OPEN,
                     (_, _) -> {},

@@ -1,6 +1,8 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -11,16 +13,22 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /** Makes the keys of documents, with indexes compiled once. Safe for many threads. */
 public final class Indexer {
     private record Compiled(IndexDefinition definition, IndexKeys keys) {}
 
     private final RunContext context;
+    private final IntSupplier format;
     private final CompiledDefinitions<Compiled> compiled = new CompiledDefinitions<>();
 
-    /** @param context for partial indexes, whose filters read no clock */
-    public Indexer(RunContext context) {
+    /**
+     * @param context for partial indexes, whose filters read no clock
+     * @param format the replica set's data format version
+     */
+    public Indexer(RunContext context, IntSupplier format) {
+        this.format = format;
         this.context = context;
     }
 
@@ -44,7 +52,13 @@ public final class Indexer {
 
     /** The keys of a document in one index. */
     public DocumentKeys keys(IndexEntry index, RawDocument document) {
-        IndexKeys.Keys keys = compiled(index).of(document);
+        IndexKeys generator = compiled(index);
+        IndexKeys.Keys keys = generator.of(document);
+        if (generator.hasWrappedOrBorderLocation(document)
+                && !DataFormat.WRAPPED_AND_BORDER_LOCATIONS.isAllowedIn(format.getAsInt())) {
+            throw ErrorCode.GEO_NOT_PAIR.because(
+                    "A 2d index needs data format 7 for a location that is wrapped in a document or lies on its upper bound. Finish the upgrade of this replica set.");
+        }
         // Nearly always one.
         Set<KeyString> each =
                 keys.keys().size() == 1 ? Set.of(keys.keys().iterator().next()) : new HashSet<>(keys.keys());

@@ -83,6 +83,25 @@ final class GeoKeys {
             }
             return parts(found);
         }
+
+        /** Whether a valid document has a wrapped location, or one on the upper bound. */
+        boolean hasWrappedOrBorderLocation(RawDocument document) {
+            for (BsonValue value : GeoTests.values(document, path)) {
+                if (StoredGeometry.isEmpty(value)) {
+                    continue;
+                }
+                try {
+                    if (StoredGeometry.wrapsPairs(value)
+                            || StoredGeometry.pairs(value).stream()
+                                    .anyMatch(point -> point.x() == cells.max() || point.y() == cells.max())) {
+                        return true;
+                    }
+                } catch (NoGeometry e) {
+                    throw new IllegalArgumentException(e);
+                }
+            }
+            return false;
+        }
     }
 
     private static DerivedKeys.Parts parts(Set<Long> cells) {

@@ -121,6 +121,17 @@ public final class IndexKeys {
         return absent;
     }
 
+    /** Whether a 2d index takes a wrapped location, or one on its upper bound, from a document that {@link #of} accepts. */
+    public boolean hasWrappedOrBorderLocation(RawDocument document) {
+        for (DerivedKeys each : derived) {
+            if (each instanceof GeoKeys.InPlane plane) {
+                return (partial.isEmpty() || partial.get().test(document))
+                        && plane.hasWrappedOrBorderLocation(document);
+            }
+        }
+        return false;
+    }
+
     public Keys of(RawDocument document) {
         if (partial.isPresent() && !partial.get().test(document)) {
             return new Keys(List.of(), 0);

@@ -157,6 +157,26 @@ class StoredDataTest {
         }
     }
 
+    @Test
+    void locationsThatAnEarlierPrimaryCouldNotDeleteNeedFormat7() throws IOException {
+        unzip("format6-members1.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoCollection<Document> places = client.getDatabase("old").getCollection("places");
+            places.createIndex(new Document("p", "2d"));
+            places.insertOne(Document.parse("{p: [-180, 179]}"));
+            List<Document> locations =
+                    List.of(Document.parse("{p: {coordinates: [1, 2]}}"), Document.parse("{p: [180, 0]}"));
+            for (Document location : locations) {
+                assertThatThrownBy(() -> places.insertOne(location)).hasMessageContaining("data format 7");
+            }
+            new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+            places.insertMany(locations);
+            assertThat(places.deleteMany(new Document()).getDeletedCount()).isEqualTo(3);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMigrationNeverLosesInvalidTextUnderAnEarlierShardKey(boolean hashed) throws IOException {
