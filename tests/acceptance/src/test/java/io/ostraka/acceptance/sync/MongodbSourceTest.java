@@ -66,6 +66,22 @@ class MongodbSourceTest {
     }
 
     @Test
+    void aSyncCanSelectMoreNamesThanFitARegularExpression() {
+        try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
+                MongoClient client = MongoClients.create(servers.mongodb(false))) {
+            run(client, "shop", "{insert: 'c', documents: [{_id: 1}]}");
+            String[] options = Stream.concat(
+                            Stream.of("shop"), IntStream.range(0, 2_000).mapToObj(i -> "production_tenant_" + i))
+                    .map(name -> "--include=" + name)
+                    .toArray(String[]::new);
+            try (SyncProcess sync = SyncProcess.start("", servers.mongodb(false), target.uri, options)) {
+                sync.awaitFollowing();
+            }
+            assertThat(target.collection("c").countDocuments()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void checkNamesAUniqueIndexThatOnlySomeShardsHave() {
         try (ReferenceServers servers = new ReferenceServers(directory, "--quiet");
                 MongoClient client = MongoClients.create(servers.mongodb(true))) {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.NullMarked;
 /** Selects the namespaces to copy, and decides how the target shards them. Immutable. */
 @NullMarked
 public final class Scope {
+    /** MongoDB rejects a regular expression from about 32 KB, and a character can take three bytes. */
+    private static final int MAX_REGEX_LENGTH = 10_000;
+
     private final BsonDocument stored;
     private final Predicate<String> selected;
 
@@ -51,18 +54,19 @@ public final class Scope {
                 && selected.test(namespace);
     }
 
-    /** Returns a change stream stage that omits the writes to other namespaces, unless all are selected. */
+    /** Returns a change stream stage that omits the writes to other namespaces, unless the patterns are too many. */
     public Optional<BsonDocument> eventFilter() {
         List<BsonDocument> conditions = new ArrayList<>();
         for (String option : List.of("include", "exclude")) {
-            if (!strings(stored, option).isEmpty()) {
+            String regex = regex(strings(stored, option));
+            if (!regex.isEmpty() && regex.length() <= MAX_REGEX_LENGTH) {
                 BsonDocument matches = doc(
                         "$regexMatch",
                         doc(
                                 "input",
                                 doc("$concat", List.of("$ns.db", ".", "$ns.coll")),
                                 "regex",
-                                "(?s)\\A(?:" + regex(strings(stored, option)) + ")\\z"));
+                                "(?s)\\A(?:" + regex + ")\\z"));
                 conditions.add(option.equals("include") ? matches : doc("$not", List.of(matches)));
             }
         }
