@@ -449,6 +449,7 @@ class SyncSafetyTest {
                                 "{find: 'users', filter: {e: 1}, $db: 'shop'}",
                                 "{find: 'users', filter: {$where: 'true'}}",
                                 "{aggregate: 'users', pipeline: [{$mergeCursors: {}}], cursor: {}}",
+                                "{aggregate: 'system.buckets.s', pipeline: [], hint: {$hint: 'meta_1_t_1'}, cursor: {}}",
                                 "{mapReduce: 'users'}")
                         .map(command -> "{msg: \"Slow query\", attr: {type: 'command', ns: 'shop.users', command: "
                                 + command + "}}")

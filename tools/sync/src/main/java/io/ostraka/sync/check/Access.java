@@ -39,6 +39,10 @@ public record Access(Endpoint side, boolean loggedIn, List<BsonDocument> privile
         return side.isOstraka() || loggedIn;
     }
 
+    boolean canBlockWrites() {
+        return missing(Set.of(CLUSTER), "setUserWriteBlockMode").findAny().isEmpty();
+    }
+
     public void checkReading(String role, Set<String> namespaces, Findings findings) {
         require(
                 "Reading the " + role,

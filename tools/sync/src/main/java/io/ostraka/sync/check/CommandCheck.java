@@ -142,6 +142,7 @@ public final class CommandCheck {
                 || logged.isEmpty()
                 || entry.containsKey("errCode")
                 || Catalog.SYSTEM_DATABASES.contains(name[0])
+                || text(logged, logged.getFirstKey()).startsWith("system.buckets.")
                 || logged.getFirstKey().startsWith("_")
                 || text(entry, "appName").equals(WriteBlock.BYPASSING_APPLICATION)) {
             return;

@@ -31,17 +31,12 @@ public record Preflight(Sides sides, Findings findings) {
 
         Access source = Access.of(sides.source());
         source.checkReading("source", wanted.keySet(), findings);
-        source.checkCutover(problem -> findings.warning(problem + " " + Access.READ_ONLY_CUTOVER));
         checkVersion("source", sides.source());
         checkVersion("target", sides.target());
-        OtherWriters.describe(sides.source(), scope)
-                .ifPresent(others -> findings.warning(
-                        "A cutover also blocks writes to " + others + " on the source. " + OtherWriters.REMEDY));
-        if (source.loggedIn() && !sides.source().isOstraka()) {
-            findings.warning(
-                    "MongoDB's write block does not stop users with the 'root' or 'restore' role. The application must not use them.");
+        source.checkCutover(problem -> findings.warning(problem + " " + Access.READ_ONLY_CUTOVER));
+        if (source.canBlockWrites()) {
+            describeBlock(source, scope);
         }
-        source.checkShardedWriteBlock(findings);
         Access.of(sides.target()).checkWriting("target", wanted.keySet(), allowWritable, findings);
         if (new StateStore(sides.source())
                 .job()
@@ -55,6 +50,17 @@ public record Preflight(Sides sides, Findings findings) {
         new ShardCatalogCheck(sides, findings).run(wanted.values());
         new CapacityCheck(sides, findings).run(wanted.values());
         return wanted;
+    }
+
+    private void describeBlock(Access source, Scope scope) {
+        OtherWriters.describe(sides.source(), scope)
+                .ifPresent(others -> findings.warning(
+                        "A cutover also blocks writes to " + others + " on the source. " + OtherWriters.REMEDY));
+        if (source.loggedIn() && !sides.source().isOstraka()) {
+            findings.warning(
+                    "MongoDB's write block does not stop users with the 'root' or 'restore' role. The application must not use them.");
+        }
+        source.checkShardedWriteBlock(findings);
     }
 
     private void checkVersion(String role, Endpoint side) {

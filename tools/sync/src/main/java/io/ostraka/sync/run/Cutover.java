@@ -151,7 +151,7 @@ public record Cutover(
             SourceBlock block = new SourceBlock(sides.source(), lease.owner());
             boolean claimed = sides.workers().retry(() -> {
                 lease.check();
-                if (!attempt(block::claim)) {
+                if (!attempt("record a write block", block::claim)) {
                     return false;
                 }
                 // If this succeeds, the claim precedes that of any later cutover.
@@ -162,7 +162,8 @@ public record Cutover(
             boolean mayBeBlocked = claimed;
             try {
                 lease.check();
-                boolean blocked = claimed && attempt(() -> sides.source().blockWrites(true));
+                boolean blocked =
+                        claimed && attempt("block writes", () -> sides.source().blockWrites(true));
                 mayBeBlocked = blocked;
                 if (blocked) {
                     sides.output().result("Blocked writes on the source.");
@@ -189,7 +190,7 @@ public record Cutover(
     }
 
     private void finish(Drain drain, SourceBlock block, boolean blocked) {
-        var _ = attempt(() -> block.awaitWriters(sides.workers(), sides.output(), drain::check));
+        var _ = attempt("list running writes", () -> block.awaitWriters(sides.workers(), sides.output(), drain::check));
         drain.finish(blocked);
         checkBlockSuffices();
         if (users) {
@@ -198,14 +199,14 @@ public record Cutover(
     }
 
     /** Runs a step that stops the source's writes. If they have been stopped by hand, the source may reject it. */
-    private boolean attempt(Runnable step) {
+    private boolean attempt(String action, Runnable step) {
         if (reverse || !writesStopped) {
             step.run();
             return true;
         }
         Optional<String> rejection = Failures.rejection(step);
-        rejection.ifPresent(reason ->
-                sides.output().warn("Relying on --writes-stopped, because the source rejected a command: " + reason));
+        rejection.ifPresent(_ ->
+                sides.output().warn("The source does not let this user " + action + ". Relying on --writes-stopped."));
         return rejection.isEmpty();
     }
 
