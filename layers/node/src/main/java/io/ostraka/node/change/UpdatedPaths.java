@@ -140,7 +140,7 @@ public final class UpdatedPaths {
             }
         }
         remaining.forEach(name -> removed.add(extend(path, new BsonString(name))));
-        if (sameValues && remaining.isEmpty() && !path.isEmpty()) {
+        if (sameValues && changed.isEmpty() && remaining.isEmpty() && !path.isEmpty()) {
             updated.add(path); // Only the field order changed.
             return;
         }

@@ -23,7 +23,7 @@ final class PipelineEventFamily implements Family {
     public Case generate(Draw random, Draw shared) {
         BsonDocument before = Draw.document("{l: %s, o: %s}", array(random, 2), document(random, 2));
         BsonDocument after = before.clone();
-        // MongoDB leaves a field in place if a pipeline both moves and changes it, so each name has one change.
+        // MongoDB can leave a field in place that a pipeline moves, so each name has one change.
         for (String name : new LinkedHashSet<>(random.list(1, 3, () -> random.word("a bb ccc d e")))) {
             change(random, after.get(random.word("l o")), name);
         }
@@ -60,7 +60,7 @@ final class PipelineEventFamily implements Family {
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    /** Sets, adds, removes or moves one value somewhere inside. */
+    /** Sets, adds or removes one value somewhere inside. */
     private static void change(Draw random, BsonValue parent, String name) {
         List<BsonValue> nested = (parent.isArray()
                         ? parent.asArray().getValues()
@@ -83,9 +83,10 @@ final class PipelineEventFamily implements Family {
             }
         } else {
             BsonDocument fields = parent.asDocument();
-            BsonValue removed = removes ? fields.remove(name) : null;
             if (adds) {
-                fields.put(name, removed == null ? value : removed);
+                fields.put(name, value);
+            } else {
+                fields.remove(name);
             }
         }
     }

@@ -67,7 +67,7 @@ final class CollectionTypeOptions {
                         "TTL index 'expireAfterSeconds' option must be within an acceptable range, 0 to %d seconds",
                         Integer.MAX_VALUE);
             }
-            options.put("expireAfterSeconds", Values.integer((long) seconds));
+            options.put("expireAfterSeconds", new BsonInt64((long) seconds));
         }
         return options;
     }
