@@ -7,6 +7,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.bson.BsonArray;
@@ -31,6 +32,7 @@ public final class DataSizesCommand {
     private static BsonDocument sizes(Views views) {
         BsonDocument bytes = new BsonDocument();
         BsonArray withoutKeyIndex = new BsonArray();
+        BsonDocument untrackedBuilds = new BsonDocument();
         try (View view = views.open()) {
             for (CollectionEntry entry : view.catalog().all()) {
                 if (entry.ownership().isPresent()) {
@@ -41,9 +43,19 @@ public final class DataSizesCommand {
                             && KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
                         withoutKeyIndex.add(new BsonString(name));
                     }
+                } else {
+                    List<BsonString> building = entry.indexes().stream()
+                            .filter(index -> !index.isReady())
+                            .map(index -> new BsonString(index.name()))
+                            .toList();
+                    if (!building.isEmpty()) {
+                        untrackedBuilds.put(entry.namespace().toString(), new BsonArray(building));
+                    }
                 }
             }
         }
-        return new BsonDocument("bytes", bytes).append("withoutKeyIndex", withoutKeyIndex);
+        return new BsonDocument("bytes", bytes)
+                .append("withoutKeyIndex", withoutKeyIndex)
+                .append("untrackedBuilds", untrackedBuilds);
     }
 }

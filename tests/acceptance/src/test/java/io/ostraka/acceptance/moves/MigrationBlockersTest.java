@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -13,7 +14,11 @@ import io.ostraka.acceptance.support.Clients;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +85,63 @@ class MigrationBlockersTest {
             assertThat(ran.exitCode()).as(ran.output()).isZero();
             Awaiting.await(() ->
                     admin.run("{removeShard: 'shard1'}").getString("state").equals("completed"));
+        }
+    }
+
+    @Test
+    void aFailedMigrationOfAColocatedCollectionIsNamedUntilItIsResolved() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString());
+                MongoClient recipient = MongoClients.create(cluster.shardConnectionString(1))) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'd.orders', key: {k: 1}}");
+            admin.run("{shardCollection: 'd.lines', key: {k: 1}, colocateWith: 'd.orders'}");
+            recipient.getDatabase("d").getCollection("lines").insertOne(new Document("k", 1));
+
+            admin.run("{removeShard: 'shard0'}");
+            Awaiting.await(() -> admin.run("{removeShard: 'shard0'}").containsKey("blockers"));
+            assertThat(admin.run("{removeShard: 'shard0'}").getString("note"))
+                    .contains("was aborted", "d.lines has a different UUID");
+
+            admin.run("{stopShardDraining: 'shard0'}");
+            admin.run("{shardCollection: 'd.lines', key: {k: 1}, colocateWith: false}");
+            Awaiting.await(() -> !admin.run("{balancerStatus: 1}").containsKey("blockers"));
+        }
+    }
+
+    @Test
+    void anIndexBuildOnAnUnshardedCollectionIsNamed() throws Exception {
+        Clients.assumePresent();
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString());
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            var collection = client.getDatabase("d").getCollection("plain");
+            // Eight million keys keep the build running until it is aborted.
+            List<Integer> values = IntStream.range(0, 1_000).boxed().toList();
+            for (int batch = 0; batch < 8; batch++) {
+                collection.insertMany(
+                        values.stream().map(_ -> new Document("a", values)).toList());
+            }
+            Future<?> build = threads.submit(() -> collection.createIndex(new Document("a", 1)));
+            Awaiting.await(() -> admin.run("{currentOp: 1}").toJson().contains("Index Build"));
+
+            admin.run("{removeShard: 'shard0'}");
+            Awaiting.await(() -> admin.run("{removeShard: 'shard0'}")
+                            .get("remaining", Document.class)
+                            .getLong("moves")
+                    > 0);
+            Document ongoing = admin.run("{removeShard: 'shard0'}");
+            assertThat(codes(ongoing, "blockers")).containsExactly("indexBuild d.plain");
+            Clients.Ran ran = Clients.mongoshFile(
+                    cluster.connectionString(),
+                    ongoing.getList("blockers", Document.class).getFirst().getString("command"));
+            assertThat(ran.exitCode()).as(ran.output()).isZero();
+            assertThatThrownBy(build::get).hasMessageContaining("IndexBuildAborted");
+            Awaiting.await(() ->
+                    admin.run("{removeShard: 'shard0'}").getString("state").equals("completed"));
         }
     }
 

@@ -160,13 +160,19 @@ public final class Balancer implements AutoCloseable {
     private boolean round() {
         long started = services.clock().nanos();
         moves.splitAtZones();
-        boolean followed = new Colocation(services, moves).follow();
+        Map<ShardId, MigrationRunner.Outcome> followers = new Colocation(services, moves).follow();
+        followers.forEach((donor, outcome) ->
+                moves.ended(donor, outcome.decision() == Decision.COMMITTED ? "" : outcome.reason()));
+        boolean followed = followers.values().stream().anyMatch(outcome -> outcome.decision() == Decision.COMMITTED);
         ClusterState state = withFailingLast(moves.gather());
         ClusterLoad load = loads.load(state, Set.of());
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
         List<BalancerPolicy.Move> wanted = plan.moves();
         boolean defragments = defragmenter.step(moves);
         if (wanted.isEmpty()) {
+            if (followers.isEmpty()) {
+                moves.clearFailures();
+            }
             plan.hotSpots().forEach(decisions::found);
             loads.record(state, load, plan, List.of());
             return followed || moveDatabase() || defragments;

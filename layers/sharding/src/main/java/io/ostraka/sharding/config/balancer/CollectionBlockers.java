@@ -19,6 +19,7 @@ import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -138,13 +139,7 @@ final class CollectionBlockers {
         Optional<BsonDocument> change = services.store().get(ShapeChanges.COORDINATORS, ShapeChanges.id(namespace));
         change.ifPresent(stored -> building.addAll(ChangeCollection.newIndexes(stored)));
         if (!building.isEmpty()) {
-            add(
-                    "indexBuild",
-                    "is building an index. Wait for the build, or abort it.",
-                    ShellCommand.onCollection(
-                            namespace,
-                            "dropIndexes",
-                            building.stream().map(ShellCommand::quote).collect(Collectors.joining(", ", "[", "]"))));
+            found.add(indexBuild(namespace, building, draining));
         } else if (change.isPresent() || !unsettled.isEmpty()) {
             add(
                     "indexChange",
@@ -152,6 +147,18 @@ final class CollectionBlockers {
                     Optional.empty(),
                     draining);
         }
+    }
+
+    static MigrationBlocker indexBuild(Namespace namespace, Collection<String> indexes, Set<ShardId> waiting) {
+        return new MigrationBlocker(
+                "indexBuild",
+                Optional.of(namespace),
+                namespace + " is building an index. Wait for the build, or abort it.",
+                Optional.of(ShellCommand.onCollection(
+                        namespace,
+                        "dropIndexes",
+                        indexes.stream().map(ShellCommand::quote).collect(Collectors.joining(", ", "[", "]")))),
+                waiting);
     }
 
     private List<IndexDefinition> indexesOn(ShardId shard, Deadline deadline) {

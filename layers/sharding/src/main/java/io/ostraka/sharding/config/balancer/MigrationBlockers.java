@@ -82,6 +82,9 @@ public final class MigrationBlockers {
                         "db.fsyncUnlock()",
                         draining));
             }
+            if (draining.contains(shard)) {
+                findUntrackedBuilds(shard, reply, found);
+            }
         });
         findCollections(draining, withoutKeyIndex, found);
         if (running) {
@@ -92,6 +95,18 @@ public final class MigrationBlockers {
                 .sorted(Comparator.comparing(blocker -> blocker.shards().isEmpty()))
                 .limit(MAX_REPORTED)
                 .toList();
+    }
+
+    /** A database moves only after the index builds of its untracked collections, which only its shard knows of. */
+    private static void findUntrackedBuilds(ShardId shard, BsonDocument reply, List<MigrationBlocker> found) {
+        // Earlier releases do not report them.
+        reply.getDocument("untrackedBuilds", new BsonDocument())
+                .forEach((namespace, indexes) -> found.add(CollectionBlockers.indexBuild(
+                        Namespace.parse(namespace),
+                        indexes.asArray().stream()
+                                .map(name -> name.asString().getValue())
+                                .toList(),
+                        Set.of(shard))));
     }
 
     /** Returns whether the balancer runs rounds. */

@@ -80,6 +80,11 @@ public final class ChunkMigrations {
         }
     }
 
+    /** Forgets the failures, once the balancer has nothing left to retry. */
+    public void clearFailures() {
+        failures.clear();
+    }
+
     /** Why the balancer's last move away from a shard was given up, if it was. */
     public Optional<String> lastFailure(ShardId from) {
         return Optional.ofNullable(failures.get(from));

@@ -13,11 +13,9 @@ import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
-import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,9 +89,9 @@ public final class Colocation {
         }
     }
 
-    /** Runs a balancer round's migrations for the members that are behind. Returns whether any committed. */
-    public boolean follow() {
-        List<CompletableFuture<MigrationRunner.Outcome>> started = new ArrayList<>();
+    /** Runs a balancer round's migrations for the members that are behind. Returns their outcomes by donor. */
+    public Map<ShardId, MigrationRunner.Outcome> follow() {
+        Map<ShardId, CompletableFuture<MigrationRunner.Outcome>> started = new HashMap<>();
         Set<ShardId> recipients = new HashSet<>();
         for (ColocationGroup group : ColocationGroup.all(services.catalog().collections(Optional.empty()))) {
             shareSplits(group);
@@ -107,17 +105,17 @@ public final class Colocation {
                                         range.max(),
                                         range.shard(),
                                         services.settings().waitsForDelete())
-                                .ifPresent(plan -> started.add(services.moves().run(plan)));
+                                .ifPresent(plan -> started.put(
+                                        plan.from(), services.moves().run(plan)));
                     }
                 } catch (CommandException retriedNextRound) {
                     recipients.remove(range.shard());
                 }
             }
         }
-        return started.stream()
-                .map(outcome -> outcome.join().decision())
-                .toList()
-                .contains(Decision.COMMITTED);
+        Map<ShardId, MigrationRunner.Outcome> outcomes = new HashMap<>();
+        started.forEach((donor, outcome) -> outcomes.put(donor, outcome.join()));
+        return outcomes;
     }
 
     /** Gives every member the bounds of all the others. */
