@@ -64,8 +64,12 @@ final class ClusterOverview {
         if (hasMetadata) {
             routers.addAll(probe.routers());
             addShardMetadata(movements);
+            // A draining shard is meant to be idle, so the others are not hot by comparison.
             addCollections(
-                    ids,
+                    ids.stream()
+                            .filter(id ->
+                                    !Objects.requireNonNull(shards.get(id)).getBoolean("draining", false))
+                            .toList(),
                     load,
                     section(probe.runOnConfig("admin", new Document(FindChunksRequest.COUNT_JUMBO, 1)), "counts"));
             addBalancer();

@@ -31,7 +31,10 @@ public final class TrafficRecorder implements CommandObserver.Timer {
     @Override
     public void finished(Operation operation, String namespace, Fields fields, long nanos) {
         boolean read = READS.contains(operation.command());
-        boolean internal = namespace.startsWith("config.") || namespace.startsWith("admin.");
+        // An aggregation on admin, such as the console's own $currentOp, has no collection.
+        boolean internal = namespace.startsWith("config.")
+                || namespace.startsWith("admin.")
+                || (read && namespace.equals("admin"));
         if (!internal && (read ? !operation.isAnalysis() : WRITES.contains(operation.command()))) {
             (read ? reads : writes).add(nanos);
             costs.add(operation, namespace, fields, nanos);

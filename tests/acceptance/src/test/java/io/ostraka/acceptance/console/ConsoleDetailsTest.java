@@ -70,6 +70,10 @@ class ConsoleDetailsTest {
             runShellCommand(running.getLast().getString("killCommand"));
             assertThatThrownBy(waiting::get).hasMessageContaining("11601");
         }
+        assertThat(console.admin.run("{clusterTraffic: 1}").toJson())
+                .as("the console's own requests are not traffic")
+                .contains("d.locked")
+                .doesNotContain("$currentOp");
     }
 
     @Test

@@ -53,6 +53,12 @@ class DiagnosisTest {
                     console.awaitProblem("hotValue", "d.value", workload),
                     console.awaitProblem("hotRange", "d.range", workload));
             assertThat(console.overview("problems")).noneMatch(problem -> "d.even".equals(problem.get("ns")));
+            console.admin.run("{startShardDraining: 'shard1'}");
+            workload.run();
+            assertThat(console.overview("problems"))
+                    .as("the only shard that stays is not hot")
+                    .noneMatch(problem -> "hotRange".equals(problem.get("code")));
+            console.admin.run("{stopShardDraining: 'shard1'}");
             for (Document problem : problems.subList(0, 2)) {
                 String namespace = problem.getString("ns");
                 fix(console, problem);
