@@ -164,6 +164,9 @@ class GlobalUniqueIndexesTest {
         run(shard);
         insert("{k: 1, email: 1}");
         assertDuplicate("{k: 1, email: 2}");
+        users.createIndex(Document.parse("{k: 1, n: 1}"));
+        assertThat(failure("{refineCollectionShardKey: '@.users', key: {k: 1, n: 1}}"))
+                .hasMessageContaining("is not unique");
         assertThat(globalIndexes()).containsExactly("email_1");
     }
 

@@ -19,8 +19,12 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.ddl.RefineShardKey;
+import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /**
@@ -85,6 +89,13 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
                             owner.get(),
                             new CheckKeyIndexRequest(request.namespace, longer, row.unique(), false).toBson(false),
                             operation.deadline());
+            if (row.unique() && request.checkUniqueness) {
+                ShardCollection.checkUniqueKey(
+                        request.namespace,
+                        longer,
+                        Set.of(ShardingOption.UNIQUE),
+                        new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)));
+            }
             var _ = uniqueIndexes.convert(row, longer, row.globalUniqueIndexes().get(), operation);
         }
         services.log(
