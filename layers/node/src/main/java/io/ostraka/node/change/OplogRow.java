@@ -88,7 +88,7 @@ public record OplogRow(
      * @param update which fields an update has changed, see {@link Difference}
      * @param moved whether the mover wrote it: change streams skip it
      * @param preImage whether the document before is there for change streams
-     * @param command what a command row did
+     * @param command what a command row did; for a measurement, the {@code timeseries} options of its collection
      * @param wallMillis the leader's wall clock
      */
     public record Header(

@@ -130,7 +130,7 @@ public final class OplogRun {
                 source.optional(),
                 shared.moved(),
                 shared.preImage(),
-                Optional.empty(),
+                shared.command(),
                 shared.wallMillis());
     }
 

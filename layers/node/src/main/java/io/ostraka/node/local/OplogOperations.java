@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.collection.CollectionWriter;
@@ -65,16 +66,21 @@ final class OplogOperations {
                         .toBson()
                         .clone());
             case INSERT, UPDATE, DELETE ->
-                row.header()
-                        .collection()
-                        .flatMap(catalog::find)
-                        // Earlier releases did not record the previous version of a measurement.
-                        .filter(found -> found.isTimeSeries()
-                                && (row.header().kind() == OplogRow.Kind.INSERT
-                                        || row.before().isPresent()))
-                        .ifPresentOrElse(series -> writer.measurement(new Buckets(series).layout()), writer::document);
+                writer.series(catalog).ifPresentOrElse(writer::measurement, writer::document);
         }
         return writer.operations;
+    }
+
+    /** Earlier releases recorded neither the options of a time series nor the previous version of a measurement. */
+    private Optional<TimeSeries> series(Catalog catalog) {
+        return header.command()
+                .map(options -> TimeSeries.of(options.toBson()))
+                .or(() -> header.collection()
+                        .flatMap(catalog::find)
+                        .filter(CollectionEntry::isTimeSeries)
+                        .map(found -> new Buckets(found).layout()))
+                .filter(_ ->
+                        header.kind() == OplogRow.Kind.INSERT || row.before().isPresent());
     }
 
     private RawBuilder begin(String kind, String name) {

@@ -532,7 +532,7 @@ public final class ChangeList {
                 update,
                 moved,
                 collection.showsPreImages() && before.isPresent(),
-                Optional.empty(),
+                SharedHeaders.seriesOptions(collection),
                 wallMillis);
         changes.add(new Change.Row(header.toRaw(), after, image));
     }

@@ -39,11 +39,18 @@ final class SharedHeaders {
                     Optional.empty(),
                     moved,
                     collection.showsPreImages() && kind != OplogRow.Kind.INSERT,
-                    Optional.empty(),
+                    seriesOptions(collection),
                     wallMillis);
             last = new Built(collection, kind, statement, header.toRaw());
         }
         return last.raw();
+    }
+
+    /** {@code local.oplog.rs} shows a measurement by the options of its time, even after a {@code collMod} or a drop. */
+    static Optional<RawDocument> seriesOptions(CollectionEntry collection) {
+        return collection.isTimeSeries()
+                ? Optional.of(RawDocument.of(collection.options().getDocument("timeseries")))
+                : Optional.empty();
     }
 
     private static boolean isSameWrite(Optional<OplogRow.Statement> one, Optional<OplogRow.Statement> other) {

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,12 +52,10 @@ public final class BucketCodec {
         BsonDocument data = new BsonDocument();
         max.forEach((name, value) -> data.put(name, new BsonDocument("0", value)));
         // MongoDB bounds time range scans by the time inside _id. The digest keeps the _id distinct and stable.
-        UUID digest = UUID.nameUUIDFromBytes(
+        BsonObjectId id = id(
+                (int) (start / 1_000),
                 series.identity(RawDocument.of(measurement)).toByteArray());
-        ByteBuffer id = ByteBuffer.allocate(12)
-                .putInt((int) (start / 1_000))
-                .putLong(digest.getMostSignificantBits() ^ digest.getLeastSignificantBits());
-        BsonDocument bucket = new BsonDocument("_id", new BsonObjectId(new ObjectId(id.flip())))
+        BsonDocument bucket = new BsonDocument("_id", id)
                 .append(
                         "control",
                         new BsonDocument("version", new BsonInt32(1))
@@ -98,6 +97,39 @@ public final class BucketCodec {
             throw invalid("control.count is not the number of measurements");
         }
         return measurements;
+    }
+
+    /**
+     * Returns the measurements to store for a bucket. One without an {@code _id}, which MongoDB allows, gets one from
+     * its bucket and position, so that a later oplog entry can change it.
+     */
+    public static List<RawDocument> unpackWithIds(TimeSeries series, RawDocument bucket) {
+        List<RawDocument> measurements = new ArrayList<>(unpack(series, bucket));
+        if (!(bucket.get("_id") instanceof BsonObjectId bucketId)) {
+            return measurements;
+        }
+        for (int position = 0; position < measurements.size(); position++) {
+            RawDocument measurement = measurements.get(position);
+            if (measurement.find("_id") == null) {
+                byte[] source = ByteBuffer.allocate(16)
+                        .put(bucketId.getValue().toByteArray())
+                        .putInt(position)
+                        .array();
+                BsonObjectId id = id(bucketId.getValue().getTimestamp(), source);
+                measurements.set(
+                        position,
+                        new RawBuilder().put("_id", id).elements(measurement).build());
+            }
+        }
+        return measurements;
+    }
+
+    private static BsonObjectId id(int seconds, byte[] source) {
+        UUID digest = UUID.nameUUIDFromBytes(source);
+        return new BsonObjectId(new ObjectId(ByteBuffer.allocate(12)
+                .putInt(seconds)
+                .putLong(digest.getMostSignificantBits() ^ digest.getLeastSignificantBits())
+                .flip()));
     }
 
     private void readPlain(RawCursor column) {

@@ -57,7 +57,7 @@ public final class BucketInsert {
     private void add(TimeSeries series, int index, RawDocument bucket) {
         List<RawDocument> measurements;
         try {
-            measurements = BucketCodec.unpack(series, bucket);
+            measurements = BucketCodec.unpackWithIds(series, bucket);
         } catch (CommandException malformed) {
             BsonDocument error = malformed.toReply();
             error.remove("ok");

@@ -17,8 +17,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.Document;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OplogReplayCasesTest {
     private static final String SERIES = "timeseries: {timeField: 't', metaField: 'm'}";
+    private static final String BUCKET_ID = "{_id: {$oid: '6955b900d83c2d419fce6edf'}}";
 
     @TempDir
     static Path directory;
@@ -167,6 +172,58 @@ class OplogReplayCasesTest {
     }
 
     @Test
+    void laterDdlDoesNotChangeTheEntriesOfMeasurements() {
+        run("create: 's', " + SERIES);
+        run("insert: 's', documents: [{_id: 1, t: {$date: 90000}, m: 1}, {_id: 2, t: {$date: 90000}, m: 2}]");
+        run("update: 's', updates: [{q: {_id: 1}, u: {$set: {m: 5}}}]");
+        run("delete: 's', deletes: [{q: {m: 2}, limit: 0}]");
+        List<BsonDocument> logged = entries();
+        run("collMod: 's', timeseries: {granularity: 'hours'}");
+        assertThat(entries()).containsSequence(logged);
+        run("drop: 's'");
+        assertThat(entries()).containsSequence(logged);
+    }
+
+    @Test
+    void equalMeasurementsWithoutIdsAreReplayed() {
+        run("create: 's', " + SERIES);
+        database.runCommand(BsonDocument.parse("{insert: 'system.buckets.s', documents: [" + bucket(2) + "]}"));
+        apply("u", "system.buckets.s", "o2: " + BUCKET_ID + ", o: " + bucket(3));
+        apply("u", "system.buckets.s", "o2: " + BUCKET_ID + ", o: {$v: 2, diff: {u: {meta: 2}}}");
+        assertThat(documents("s")).extracting(each -> each.get("m")).containsExactly(2, 2, 2);
+        apply("u", "system.buckets.s", "o2: " + BUCKET_ID + ", o: " + bucket(1));
+        assertThat(documents("s")).hasSize(1);
+        apply("d", "system.buckets.s", "o: " + BUCKET_ID);
+        assertThat(documents("s")).isEmpty();
+    }
+
+    @Test
+    void aRepeatedRestoreWithTheSameUuidKeepsItsMeasurements() {
+        BsonDocument create = BsonDocument.parse(
+                        "{op: 'c', ns: '" + database.getName() + ".$cmd', o: {create: 's', " + SERIES + "}}")
+                .append("ui", new BsonBinary(new UUID(1, 2)));
+        for (int restore = 0; restore < 2; restore++) {
+            database.drop();
+            new Admin(client).run(new Document("applyOps", List.of(create)));
+            apply("i", "system.buckets.s", "o: " + bucket(2));
+            assertThat(documents("s")).hasSize(2);
+        }
+    }
+
+    /** Returns an uncompressed bucket of equal measurements that have no {@code _id}. */
+    private static String bucket(int measurements) {
+        BsonDocument times = new BsonDocument();
+        for (int i = 0; i < measurements; i++) {
+            times.put(Integer.toString(i), new BsonDateTime(1000));
+        }
+        return BsonDocument.parse(BUCKET_ID)
+                .append("control", BsonDocument.parse("{version: 1}"))
+                .append("meta", new BsonInt32(1))
+                .append("data", new BsonDocument("t", times))
+                .toJson();
+    }
+
+    @Test
     void viewsOfMongodbAreReplayed() {
         run("insert: 'c', documents: [{_id: 1}, {_id: 2}]");
         apply("c", "$cmd", "o: {create: 'system.views'}");
@@ -184,7 +241,6 @@ class OplogReplayCasesTest {
     /** The columns are those that MongoDB 8.0 logged for one measurement, and then for two more. */
     @Test
     void bucketsOfMongodbAreReplayedOrRejected() {
-        String id = "{_id: {$oid: '6955b900d83c2d419fce6edf'}}";
         apply("c", "$cmd", "o: {create: 'system.buckets.s', validator: {x: 1}, clusteredIndex: true, " + SERIES + "}");
         apply(
                 "i",
@@ -195,11 +251,11 @@ class OplogReplayCasesTest {
             apply(
                     "u",
                     "system.buckets.s",
-                    "o2: " + id + ", o: {$v: 2, diff: {scontrol: {u: {count: 3}}, sdata: {b: {t: {o: 10, d: "
+                    "o2: " + BUCKET_ID + ", o: {$v: 2, diff: {scontrol: {u: {count: 3}}, sdata: {b: {t: {o: 10, d: "
                             + binary(0, "800d7d00000000000000") + "}, _id: {o: 6, d: "
                             + binary(0, "802d0000000800000000") + "}}}}}");
         }
-        apply("u", "system.buckets.s", "o2: " + id + ", o: {$v: 2, diff: {u: {meta: 2}}}");
+        apply("u", "system.buckets.s", "o2: " + BUCKET_ID + ", o: {$v: 2, diff: {u: {meta: 2}}}");
         assertThat(documents("s"))
                 .extracting(each -> each.get("_id") + ":" + each.get("m"))
                 .containsExactly("1:2", "2:2", "3:2");
@@ -208,12 +264,12 @@ class OplogReplayCasesTest {
         assertThat(database.getCollection("s").listIndexes())
                 .extracting(index -> index.get("key"))
                 .contains(Document.parse("{'m.a': 1, t: -1}"));
-        apply("d", "system.buckets.s", "o: " + id);
+        apply("d", "system.buckets.s", "o: " + BUCKET_ID);
         assertThat(documents("s")).isEmpty();
 
         run("create: 'unknown', " + SERIES);
         run("insert: 'unknown', documents: [{t: {$date: 1000}}]");
-        assertThatThrownBy(() -> apply("d", "system.buckets.unknown", "o: " + id))
+        assertThatThrownBy(() -> apply("d", "system.buckets.unknown", "o: " + BUCKET_ID))
                 .hasMessageContaining("Cannot replay");
     }
 

@@ -8,11 +8,12 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.timeseries.BucketCodec;
 import io.ostraka.query.timeseries.TimeSeries;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonNumber;
 import org.bson.BsonObjectId;
 import org.jspecify.annotations.NullMarked;
@@ -62,32 +63,35 @@ final class BucketReplay {
         if (measurement.isPresent()) {
             writes.delete(collection.namespace(), List.of(measurement.get()));
         } else if (before.isPresent()) {
-            deleteAll(BucketCodec.unpack(series, before.get()));
+            deleteAll(BucketCodec.unpackWithIds(series, before.get()));
         } else if (!hasExpired(which)) {
             checkNeverRestored(which);
         }
-        before.ifPresent(bucket -> restored.remove(collection.uuid(), bucket.get("_id")));
+        before.ifPresent(bucket -> restored.remove(collection.ident(), bucket.get("_id")));
     }
 
     private Optional<RawDocument> known(RawDocument withId) {
-        return Optional.ofNullable(withId.get("_id")).flatMap(id -> restored.get(collection.uuid(), id));
+        return Optional.ofNullable(withId.get("_id")).flatMap(id -> restored.get(collection.ident(), id));
     }
 
     private void replace(Optional<RawDocument> before, RawDocument bucket) {
-        Set<RawDocument> added = new LinkedHashSet<>(BucketCodec.unpack(series, bucket));
+        Deque<RawDocument> added = new ArrayDeque<>(BucketCodec.unpackWithIds(series, bucket));
         List<RawDocument> old =
-                before.map(found -> BucketCodec.unpack(series, found)).orElse(List.of());
+                before.map(found -> BucketCodec.unpackWithIds(series, found)).orElse(List.of());
         if (isOwn(bucket) && old.size() <= 1) {
             added.forEach(measurement -> writes.upsert(collection.namespace(), measurement));
         } else {
-            deleteAll(old.stream()
-                    .filter(measurement -> !added.contains(measurement))
-                    .toList());
-            old.forEach(added::remove);
+            List<RawDocument> removed = new ArrayList<>();
+            for (RawDocument measurement : old) {
+                if (!added.remove(measurement)) {
+                    removed.add(measurement);
+                }
+            }
+            deleteAll(removed);
             // A repeated _id, which MongoDB allows, fails the replay instead of replacing a measurement.
             writes.insert(collection.namespace(), List.copyOf(added));
         }
-        restored.put(collection.uuid(), bucket);
+        restored.put(collection.ident(), bucket);
     }
 
     private void deleteAll(List<RawDocument> measurements) {
@@ -133,7 +137,7 @@ final class BucketReplay {
 
     /** A dump lacks a bucket that was deleted while it ran, and the entries for that bucket then change nothing. */
     private void checkNeverRestored(RawDocument which) {
-        if (!restored.isComplete(collection.uuid())) {
+        if (!restored.isComplete(collection.ident())) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cannot replay a change of bucket %s of time series %s: Ostraka stores measurements, and remembers only the buckets that it restored last. Stop the writes to the time series during the dump, or use ostraka sync.",
                     which, collection.namespace());

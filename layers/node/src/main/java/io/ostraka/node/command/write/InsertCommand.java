@@ -78,7 +78,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
             throw ILLEGAL_OPERATION.because("%s is sharded: insert its buckets through a router", series);
         }
         markIfEmpty(buckets);
-        request.documents().forEach(bucket -> restored.put(buckets.series().uuid(), bucket));
+        request.documents().forEach(bucket -> restored.put(buckets.series().ident(), bucket));
         return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
             InsertOutcome outcome =
                     inserters.apply(request.bypass()).insert(series, measurements, request.ordered(), operation);
@@ -95,7 +95,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     private void markIfEmpty(Buckets buckets) {
         try (View view = views.open()) {
             if (view.totals(buckets.series()).documents() == 0) {
-                restored.markEmpty(buckets.series().uuid());
+                restored.markEmpty(buckets.series().ident());
             }
         }
     }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.UUID;
 import org.bson.BsonObjectId;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -21,14 +20,15 @@ final class RestoredBuckets {
     private static final int ENTRY_OVERHEAD_BYTES = 200;
     private static final int MAX_COMPLETE_SERIES = 10_000;
 
-    private record Key(UUID series, BsonValue bucket) {}
+    /** A time series is named by its ident, because a repeated restore can give a new collection the same UUID. */
+    private record Key(int series, BsonValue bucket) {}
 
     private final SequencedMap<Key, RawDocument> buckets = new LinkedHashMap<>();
-    private final Set<UUID> complete = new HashSet<>();
+    private final Set<Integer> complete = new HashSet<>();
     private long bytes;
 
     /** Records that a time series has no measurements, so that every later bucket is known until one is evicted. */
-    synchronized void markEmpty(UUID series) {
+    synchronized void markEmpty(int series) {
         if (complete.size() == MAX_COMPLETE_SERIES) {
             complete.clear();
         }
@@ -36,15 +36,15 @@ final class RestoredBuckets {
     }
 
     /** Whether a bucket that {@link #get} does not find was never restored. */
-    synchronized boolean isComplete(UUID series) {
+    synchronized boolean isComplete(int series) {
         return complete.contains(series);
     }
 
-    synchronized Optional<RawDocument> get(UUID series, BsonValue id) {
+    synchronized Optional<RawDocument> get(int series, BsonValue id) {
         return Optional.ofNullable(buckets.get(new Key(series, id)));
     }
 
-    synchronized void put(UUID series, RawDocument bucket) {
+    synchronized void put(int series, RawDocument bucket) {
         if (!(bucket.get("_id") instanceof BsonObjectId id)) {
             return;
         }
@@ -59,7 +59,7 @@ final class RestoredBuckets {
         }
     }
 
-    synchronized void remove(UUID series, BsonValue id) {
+    synchronized void remove(int series, BsonValue id) {
         RawDocument removed = buckets.remove(new Key(series, id));
         if (removed != null) {
             bytes -= removed.size() + ENTRY_OVERHEAD_BYTES;
