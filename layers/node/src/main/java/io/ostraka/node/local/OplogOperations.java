@@ -155,8 +155,12 @@ final class OplogOperations {
                         () -> rename(command));
             case "dropIndexes" -> command(command, Optional.ofNullable(command.remove("spec")));
             case "drop" -> {
-                command(command, Optional.empty());
-                series.ifPresent(_ -> command(new BsonDocument("drop", new BsonString(buckets)), Optional.empty()));
+                if (series.isPresent()) {
+                    commandByName(command, Optional.empty());
+                    command(new BsonDocument("drop", new BsonString(buckets)), Optional.empty());
+                } else {
+                    command(command, Optional.empty());
+                }
             }
             case "collMod" -> collMod(command, before, series);
             default -> command(command, before);
@@ -178,10 +182,7 @@ final class OplogOperations {
         command(command, Optional.empty());
         if (!Namespace.parse(command.getString("to").getValue()).database().equals(namespace.database())) {
             // The UUID now belongs to the target.
-            add(new RawBuilder()
-                    .put("op", "c")
-                    .put("ns", namespace.database() + ".$cmd")
-                    .put("o", new BsonDocument("drop", new BsonString(namespace.collection()))));
+            commandByName(new BsonDocument("drop", new BsonString(namespace.collection())), Optional.empty());
         }
     }
 
@@ -222,7 +223,11 @@ final class OplogOperations {
         }
         // Another granularity changes the IDs of the buckets shown. MongoDB rejects that change under the name of the
         // time series.
-        if (series.isEmpty() || command.containsKey("timeseries")) {
+        if (command.containsKey("timeseries")) {
+            commandByName(command, before);
+            return;
+        }
+        if (series.isEmpty()) {
             command(command, before);
             return;
         }
@@ -237,7 +242,16 @@ final class OplogOperations {
     }
 
     private void command(BsonDocument command, Optional<BsonValue> second) {
-        RawBuilder operation = begin("c", namespace.database() + ".$cmd").put("o", RawDocument.of(command));
+        addCommand(begin("c", namespace.database() + ".$cmd"), command, second);
+    }
+
+    /** Omits the UUID, which MongoDB prefers to the name. That of a time series would lead it to the buckets. */
+    private void commandByName(BsonDocument command, Optional<BsonValue> second) {
+        addCommand(new RawBuilder().put("op", "c").put("ns", namespace.database() + ".$cmd"), command, second);
+    }
+
+    private void addCommand(RawBuilder operation, BsonDocument command, Optional<BsonValue> second) {
+        operation.put("o", RawDocument.of(command));
         second.ifPresent(value -> operation.put("o2", value));
         add(operation);
     }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Tag;
@@ -108,7 +109,7 @@ class OplogReplayTest {
 
     /** See "Replay an oplog" in docs/operations/backup.md. */
     private static boolean isDocumented(String error) {
-        return Stream.of("'convertToCapped'", "time-series collection: timeseries", "is a view, not a collection")
+        return Stream.of("'convertToCapped'", "time-series collection: timeseries")
                 .anyMatch(error::contains);
     }
 
@@ -229,10 +230,9 @@ class OplogReplayTest {
     }
 
     private static List<BsonDocument> list(Server server, String database, String command) {
-        return server
-                .drain(BsonDocument.parse("{" + command + ", $db: '" + database + "'}"))
-                .getArray("documents")
-                .stream()
+        BsonDocument reply = server.drain(BsonDocument.parse("{" + command + ", $db: '" + database + "'}"));
+        // A failed restore can leave a collection unreadable. The comparison then shows the error.
+        return reply.getArray("documents", new BsonArray(List.of(reply))).stream()
                 .map(BsonValue::asDocument)
                 .toList();
     }

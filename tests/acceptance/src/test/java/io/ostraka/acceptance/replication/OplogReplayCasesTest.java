@@ -182,6 +182,10 @@ class OplogReplayCasesTest {
         assertThat(entries()).containsSequence(logged);
         run("drop: 's'");
         assertThat(entries()).containsSequence(logged);
+        // With --preserveUUID, MongoDB would apply the collMod and the first drop to the buckets.
+        assertThat(entries().stream().skip(logged.size()))
+                .extracting(entry -> entry.containsKey("ui"))
+                .containsExactly(false, false, true);
     }
 
     @Test
