@@ -29,7 +29,7 @@ import org.bson.BsonString;
 
 /**
  * Drains and removes a shard. The balancer migrates its chunks (including jumbo chunks), unsharded collections and
- * databases; {@link #status} reports what remains.
+ * databases.
  */
 public final class ShardDrainer {
     private static final String NOTE =
