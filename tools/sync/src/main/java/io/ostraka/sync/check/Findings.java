@@ -25,6 +25,10 @@ public final class Findings {
         output.result("warning: " + message);
     }
 
+    public synchronized boolean hasErrors() {
+        return errors > 0;
+    }
+
     public synchronized void requireNoErrors() {
         if (errors > 0) {
             throw new SyncException("Nothing was changed, because of the errors above.");

@@ -25,6 +25,7 @@ import io.ostraka.sync.state.StateStore;
 import io.ostraka.sync.transfer.Sides;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -125,12 +126,25 @@ public record Cutover(
         Collection<Definition> wanted =
                 scope.wanted(sides.source(), sides.target()).values();
         new ShardCatalogCheck(sides, findings).run(wanted);
-        new TargetTrial(sides, findings)
-                .tryDefinitions(wanted.stream()
-                        .filter(each -> each.hasLimits() || each.isCopiedAtCutover())
-                        .map(Definition::withoutColocation)
-                        .toList());
+        new TargetTrial(sides, findings).tryDefinitions(changedAtCutover(wanted));
         findings.requireNoErrors();
+        if (reverse) {
+            // The source becomes a target, with its own shard keys.
+            Collection<Definition> own =
+                    scope.reversed().wanted(sides.source(), sides.source()).values();
+            new TargetTrial(sides.reversed(), findings).tryDefinitions(changedAtCutover(own));
+            if (findings.hasErrors()) {
+                throw new SyncException(
+                        "The source cannot be the target of a reverse sync. Cut over without --reverse.");
+            }
+        }
+    }
+
+    private static List<Definition> changedAtCutover(Collection<Definition> collections) {
+        return collections.stream()
+                .filter(each -> each.hasLimits() || each.isCopiedAtCutover())
+                .map(Definition::withoutColocation)
+                .toList();
     }
 
     private void checkBlockSuffices() {
