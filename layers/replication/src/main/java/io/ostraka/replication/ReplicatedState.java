@@ -36,16 +36,11 @@ public interface ReplicatedState {
      */
     default void prepareSave() {}
 
-    /** Writes all of it, with its position, to a folder that does not exist yet. Throws OutOfDiskSpace if it does not fit. */
+    /** Writes all of it, with its position, to a folder that does not exist yet. */
     void save(Path folder);
 
     /** Whether the disk has room for an ordinary batch and {@code extraBytes}. Runs concurrently with the other methods, and does not block. */
     default boolean hasRoom(long extraBytes) {
-        return true;
-    }
-
-    /** Whether {@link #restore} has room for the files in a directory. Runs concurrently with the other methods. */
-    default boolean hasRoomToRestore(Path directory) throws IOException {
         return true;
     }
 

@@ -290,7 +290,7 @@ public final class ShardServer implements AutoCloseable {
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));
         all.add(DataSizesCommand.of(
-                member.views(), member.parts().proposer().reserve()::spareBytes, member.fsyncLock()::isLocked));
+                member.views(), () -> member.diskMonitor().status().spareBytes(), member.fsyncLock()::isLocked));
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
                         member.views(),

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +33,7 @@ final class CompactionGuard {
                 Directories.list(directory, ".*\\.sst").stream()
                         .mapToLong(file -> file.toFile().length())
                         .sum());
-        paused = directory.toFile().getUsableSpace() < outputBytes + MARGIN_BYTES;
+        paused = Volume.freeBytes(directory) < outputBytes + MARGIN_BYTES;
         active = !paused;
     }
 

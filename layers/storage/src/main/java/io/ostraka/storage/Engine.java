@@ -217,7 +217,7 @@ public final class Engine implements AutoCloseable {
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
         FileDescriptors.PROCESS.reclaimForStores();
-        long reservation = files.checkpointSpace().reserve(folder.resolveSibling("."));
+        files.checkNotFrozen("create a checkpoint");
         use.readLock().lock();
         try {
             check();
@@ -227,7 +227,6 @@ public final class Engine implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StorageFailure("Cannot create a checkpoint", e);
         } finally {
-            files.checkpointSpace().release(reservation);
             use.readLock().unlock();
         }
     }
@@ -383,6 +382,7 @@ public final class Engine implements AutoCloseable {
             if (!closed && failure == null) {
                 opened.compactionGuard().check(opened, () -> freeBytes - files.neededBytes());
                 opened.indexCompaction().check(opened);
+                files.measureTables(opened);
             }
         } catch (RocksDBException e) {
             LOG.debug("Cannot adapt compaction", e);

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.files.NativeLibrary;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ public final class StorageResources implements AutoCloseable {
 
     private final StorageLimits limits;
     private final int maxOpenFiles;
+    private final long ballastBytes;
     private final LRUCache cache;
     private final ValueReader values = new ValueReader();
     private final WriteBufferManager writeBuffers;
@@ -30,7 +32,8 @@ public final class StorageResources implements AutoCloseable {
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
 
-    private StorageResources(StorageLimits limits, int processors, int members) {
+    private StorageResources(StorageLimits limits, int processors, int members, long ballastBytes) {
+        this.ballastBytes = ballastBytes;
         this.limits = limits;
         maxOpenFiles = openFilesPerStore(members);
         // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
@@ -50,8 +53,21 @@ public final class StorageResources implements AutoCloseable {
 
     /** Opens the resources of a process that runs several members. */
     public static StorageResources open(StorageLimits limits, int members) {
+        return open(limits, members, 0);
+    }
+
+    /** Opens the resources of a server process with one member, which keeps a {@link Ballast}. */
+    public static StorageResources openWithBallast(StorageLimits limits) {
+        return open(limits, 1, Ballast.STANDARD_BYTES);
+    }
+
+    private static StorageResources open(StorageLimits limits, int members, long ballastBytes) {
         NativeLibrary.load();
-        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members);
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballastBytes);
+    }
+
+    public long ballastBytes() {
+        return ballastBytes;
     }
 
     /** Leaves three quarters of the process's file descriptors to connections. */

@@ -2,8 +2,9 @@ package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.storage.directory.DataFolder;
+import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.NullMarked;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +28,10 @@ public final class StoreFiles {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
     static final long MIN_FREE_BYTES = 16 << 20;
 
-    /** Makes the primary reject writes before secondaries with equal disks pause, which would also block drops. */
-    static final long MIN_HEADROOM_BYTES = 128 << 20;
-
     /** Left free for the journal and the manifest while a range is compacted. */
     private static final long MARGIN_BYTES = 4 << 20;
 
     private final Engine engine;
-    private final CheckpointSpace checkpointSpace;
 
     /** The open stores of this process. The members of an embedded cluster share one disk. */
     private final Set<StoreFiles> stores;
@@ -49,15 +47,11 @@ public final class StoreFiles {
 
     private volatile boolean freezeRequested;
     private volatile boolean frozen;
+    private volatile long largestFamilyBytes;
 
     StoreFiles(Engine engine, Set<StoreFiles> stores) {
         this.stores = stores;
         this.engine = engine;
-        checkpointSpace = new CheckpointSpace(engine, this);
-    }
-
-    public CheckpointSpace checkpointSpace() {
-        return checkpointSpace;
     }
 
     public Path directory() {
@@ -229,21 +223,21 @@ public final class StoreFiles {
     }
 
     long freeBytes() {
-        return DataFolder.freeBytes(directory().resolveSibling("."));
+        return Volume.freeBytes(directory().resolveSibling("."));
     }
 
     /** Returns the free disk space less the unflushed writes. Takes no lock. */
-    public long freeAfterFlush() {
+    private long freeAfterFlush() {
         return freeBytes() - unflushedBytes();
     }
 
-    long unflushedBytes() {
-        return Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
-    }
-
-    /** Returns the disk space that a secondary can fill before it pauses replication. Takes no lock. */
-    public long replicationHeadroom() {
-        return freeAfterFlush() - MIN_FREE_BYTES;
+    /** Counts all stores of this process. */
+    private long unflushedBytes() {
+        long bytes = 0;
+        for (StoreFiles store : stores) {
+            bytes += store.writtenSinceFlush.get();
+        }
+        return Math.min(bytes, engine.limits().writeBufferBytes());
     }
 
     /** Returns how many bytes of undo records a batch may add, so that replication and the next flush still fit. */
@@ -266,7 +260,7 @@ public final class StoreFiles {
 
     /** Whether the disk can take another batch, {@code extraBytes} and a flush, besides the output of compactions. Takes no lock. */
     public boolean hasRoom(long extraBytes) {
-        return hasRoom(extraBytes, replicationHeadroom());
+        return hasRoom(extraBytes, freeAfterFlush() - MIN_FREE_BYTES);
     }
 
     boolean hasRoom(long extraBytes, long headroomBytes) {
@@ -285,20 +279,16 @@ public final class StoreFiles {
         return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }
 
-    /** Returns the disk space below which a primary must reject writes that add data. */
-    public long workingBytes() {
-        // Each other store keeps writing until it next samples the free space.
-        return processFlushBytes()
-                + checkpointSpace.reservedBytes()
-                + (stores.size() - 1) * MARGIN_BYTES
-                + Math.max(compactionBytes(), MIN_HEADROOM_BYTES);
+    /** Measures the volume, and how much of it flushes and compactions can take. Takes no lock. */
+    public DiskMonitor.Usage usage() {
+        return new DiskMonitor.Usage(
+                freeBytes(),
+                unflushedBytes(),
+                Math.min(largestFamilyBytes, engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES));
     }
 
-    /** Returns the disk space that concurrent compactions can take before they delete their inputs. */
-    public long compactionBytes() {
-        return Math.min(
-                engine.withStore("measure the table files", StoreHandles::largestFamilyBytes),
-                engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES);
+    void measureTables(StoreHandles store) throws RocksDBException {
+        largestFamilyBytes = store.largestFamilyBytes();
     }
 
     /** Returns the size of a range from its first live key on, which is 0 only if all of it is deleted. */

@@ -12,27 +12,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CompactionSpaceTest {
     @Test
-    void theReserveOfAStoreWithoutTablesExceedsThePauseThreshold(@TempDir Path directory) {
-        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
-                Engine engine = Engine.open(directory, resources)) {
-            StoreFiles files = engine.files();
-            assertThat(files.workingBytes()).isGreaterThan(files.flushBytes() + 4 * StoreFiles.MIN_FREE_BYTES);
-        }
-    }
-
-    @Test
     void theReserveCoversTheUnflushedWritesOfOtherOpenStores(@TempDir Path directory) {
         int unflushed = 12 << 20;
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 Engine engine = Engine.open(directory.resolve("a"), resources)) {
-            long alone = engine.files().workingBytes();
+            long alone = engine.files().usage().unflushedBytes();
             try (Engine other = Engine.open(directory.resolve("b"), resources);
                     Batch batch = other.batch()) {
                 new RecordStore(1).put(batch, RecordId.of(1), new byte[unflushed]);
                 other.writeUnlogged(batch);
-                assertThat(engine.files().workingBytes()).isGreaterThan(alone + unflushed);
+                assertThat(engine.files().usage().unflushedBytes()).isGreaterThanOrEqualTo(alone + unflushed);
             }
-            assertThat(engine.files().workingBytes()).isEqualTo(alone);
+            assertThat(engine.files().usage().unflushedBytes()).isEqualTo(alone);
         }
     }
 

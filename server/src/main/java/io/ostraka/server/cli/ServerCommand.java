@@ -243,7 +243,7 @@ final class ServerCommand {
                 throw new StartRefused("The data directory " + settings.dbpath()
                         + " does not exist. Create it, or specify another with --dbpath.");
             }
-            resources = StorageResources.open(StorageLimits.forCache(settings.cacheBytes())
+            resources = StorageResources.openWithBallast(StorageLimits.forCache(settings.cacheBytes())
                     .withVerification(
                             number(settings, "startupVerificationMegabytes", StorageLimits.DEFAULT.verifyBytes() >> 20)
                                     << 20)

@@ -336,7 +336,7 @@ public final class MemberProcess implements AutoCloseable {
                 settings.resources.limits().diskReserveBytes() >> 20,
                 0,
                 MAX_DISK_RESERVE,
-                megabytes -> member.parts().proposer().reserve().keep(megabytes << 20));
+                megabytes -> member.diskMonitor().setReserve(megabytes << 20));
     }
 
     private Role role() {

@@ -289,11 +289,6 @@ public final class StateMachine implements ReplicatedState {
     }
 
     @Override
-    public boolean hasRoomToRestore(Path directory) throws IOException {
-        return engine.files().checkpointSpace().hasRoomToInstall(directory);
-    }
-
-    @Override
     public void prepareSave() {
         engine.flushBacklog();
     }

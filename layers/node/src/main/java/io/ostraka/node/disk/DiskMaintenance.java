@@ -12,8 +12,10 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.DiskMonitor;
+import io.ostraka.storage.directory.DiskState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -43,8 +44,7 @@ public final class DiskMaintenance implements AutoCloseable {
     private final Engine engine;
     private final StateMachine machine;
     private final ReplicaSet set;
-    private final DiskReserve reserve;
-    private final LongSupplier freeBytes;
+    private final DiskMonitor monitor;
     private final Function<Boolean, HistoryLimits> history;
     private final Clock clock;
     private final SpaceReclaimer reclaimer;
@@ -55,23 +55,21 @@ public final class DiskMaintenance implements AutoCloseable {
             Thread.ofPlatform().daemon().name("disk-maintenance").factory());
     private long plannedNanos;
     private long checkpointNanos;
-    private boolean wasLow;
+    private volatile boolean wasLow;
 
     public DiskMaintenance(
             Engine engine,
             StateMachine machine,
             Views views,
             ReplicaSet set,
-            DiskReserve reserve,
-            LongSupplier freeBytes,
+            DiskMonitor monitor,
             Function<Boolean, HistoryLimits> history,
             Clock clock) {
         this.history = history;
         this.engine = engine;
         this.machine = machine;
         this.set = set;
-        this.reserve = reserve;
-        this.freeBytes = freeBytes;
+        this.monitor = monitor;
         this.clock = clock;
         reclaimer = new SpaceReclaimer(engine, machine, views, clock);
         scrubber = new Scrubber(engine.files(), machine, set::raft, clock);
@@ -82,6 +80,11 @@ public final class DiskMaintenance implements AutoCloseable {
 
     public Scrubber scrubber() {
         return scrubber;
+    }
+
+    /** Whether the last round found the free space below the reserve. */
+    public boolean wasLow() {
+        return wasLow;
     }
 
     /** Starts a round unless one is running. Called once a second. */
@@ -101,6 +104,7 @@ public final class DiskMaintenance implements AutoCloseable {
             scrubber.step();
             if (!engine.files().isFrozen()) {
                 freeSpace();
+                engine.files().unlessFrozen(this::restoreBallast);
             }
         } catch (CommandException | NoSuchFileException e) {
             LOG.debug("Disk maintenance was interrupted", e);
@@ -117,11 +121,23 @@ public final class DiskMaintenance implements AutoCloseable {
         }
     }
 
+    private void restoreBallast() {
+        try {
+            monitor.restoreBallast();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot create the ballast file", e);
+        }
+    }
+
     private void freeSpace() throws IOException {
-        boolean low = reserve.isReached();
+        DiskMonitor.Status status = monitor.status();
+        boolean low = status.state() != DiskState.NORMAL;
         if (low && !wasLow) {
             LogEvent.log(
-                    LOG.atWarn(), 20_000_908, "Free disk space is below the reserve of {bytes} bytes", reserve.bytes());
+                    LOG.atWarn(),
+                    20_000_908,
+                    "Free disk space is below the reserve of {bytes} bytes",
+                    status.reserveBytes());
         }
         wasLow = low;
         engine.files().unlessFrozen(() -> machine.expireHistory(history.apply(low)));
@@ -129,7 +145,7 @@ public final class DiskMaintenance implements AutoCloseable {
         if (low) {
             engine.files().unlessFrozen(machine::trimJournal);
             long unflushed = engine.files().processFlushBytes();
-            if (unflushed >= 2 * MIN_BYTES && freeBytes.getAsLong() > unflushed) {
+            if (unflushed >= 2 * MIN_BYTES && monitor.status().freeBytes() > unflushed) {
                 engine.files().flushUnlessFrozen();
             }
         }
@@ -156,7 +172,7 @@ public final class DiskMaintenance implements AutoCloseable {
         }
         long held = size(raft.files().checkpointFiles().stream().filter(engine.files()::isObsoleteTable))
                 + (low && due ? size(raft.files().excessSegments().stream()) : 0);
-        if (held < MIN_BYTES || freeBytes.getAsLong() < engine.files().flushBytes() + MIN_BYTES) {
+        if (held < MIN_BYTES || monitor.status().freeBytes() < engine.files().flushBytes() + MIN_BYTES) {
             return;
         }
         Operation bounded = operation.task("checkpoint", Deadline.in(clock, REPLICATION_TIMEOUT_MILLIS));

@@ -2,6 +2,7 @@ package io.ostraka.node.expiry;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.OplogImages;
@@ -47,7 +48,7 @@ public final class OplogTruncator implements Runnable {
 
         /** Returns the default size in a directory: 5% of the free space, between 512 MB and 50 GB. */
         public static int defaultMegabytes(Path directory) {
-            return Math.clamp((directory.toFile().getUsableSpace() / 20) >> MEGABYTE, DEFAULT.megabytes(), 50 << 10);
+            return Math.clamp((Volume.freeBytes(directory) / 20) >> MEGABYTE, DEFAULT.megabytes(), 50 << 10);
         }
 
         /** Returns the limits for an {@code --oplogSize}. */

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -49,8 +50,11 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.directory.DataFolder;
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.directory.SpillFolder;
 import io.ostraka.storage.directory.Stamp;
 import java.nio.file.Files;
@@ -80,6 +84,7 @@ public final class Member implements AutoCloseable {
     private final Engine engine;
     private final StateMachine machine;
     private final AppliedMark mark;
+    private final DiskAdmission disk;
     private final DiskMaintenance maintenance;
     private final FsyncLock fsyncLock;
     private final ReplicaSet set;
@@ -109,14 +114,8 @@ public final class Member implements AutoCloseable {
         this.engine = engine;
         this.mark = mark;
         clock = new HybridClock(settings.clock());
-        DiskReserve reserve = owner.map(member -> member.parts.proposer().reserve())
-                .orElseGet(() -> new DiskReserve(
-                        folder::freeBytes,
-                        engine.files()::freeAfterFlush,
-                        engine.files()::workingBytes,
-                        settings.resources().limits().diskReserveBytes(),
-                        settings.clock()));
-        spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, reserve::admitLocal);
+        disk = owner.map(member -> member.disk).orElseGet(() -> diskAdmission(settings, engine));
+        spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, disk.monitor()::admitTemporary);
         spill = new FolderSpill(spilled);
         backups = new BackupCheckpoints(
                 folder.path().resolve("ostraka.checkpoints"),
@@ -137,7 +136,7 @@ public final class Member implements AutoCloseable {
                 engine,
                 machine,
                 () -> folder.stamp().format(),
-                reserve,
+                disk,
                 views,
                 clock,
                 settings.clock(),
@@ -148,7 +147,7 @@ public final class Member implements AutoCloseable {
         parts = new WriteParts(
                 views,
                 new Terms(set.group(), views),
-                new Proposer(set.group(), clock, reserve, () -> machine.state().preparedBytes()),
+                new Proposer(set.group(), clock, disk, () -> machine.state().preparedBytes()),
                 new Indexer(context(() -> {}), set.format()::current),
                 Validators.in(() -> context(() -> {})),
                 settings.guard(),
@@ -169,8 +168,7 @@ public final class Member implements AutoCloseable {
                 machine,
                 views,
                 set,
-                reserve,
-                folder::freeBytes,
+                disk.monitor(),
                 low -> HistoryLimits.of(
                         owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low),
                 settings.clock());
@@ -184,7 +182,6 @@ public final class Member implements AutoCloseable {
             settings.resources()
                     .pendingWrites()
                     .register(engine, settings.setName(), parts.proposer()::pendingDiskBytes);
-            reserve.shareWith(settings.resources().pendingWrites()::bytes);
         }
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
@@ -193,6 +190,22 @@ public final class Member implements AutoCloseable {
         views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         tasks = new LeaderTasks(settings.setName(), set.group(), settings.clock());
         new PrimaryTasks(this).register(() -> oplogNeededFrom.getAsLong());
+    }
+
+    private static DiskAdmission diskAdmission(MemberSettings settings, Engine engine) {
+        StorageResources resources = settings.resources();
+        engine.tuneCompaction(); // Measures the tables, on which the reserve depends.
+        return new DiskAdmission(
+                new DiskMonitor(
+                        engine.files()::usage,
+                        resources.limits().diskReserveBytes(),
+                        ballast(settings),
+                        settings.clock()),
+                resources.pendingWrites()::bytes);
+    }
+
+    private static Ballast ballast(MemberSettings settings) {
+        return new Ballast(settings.folder(), settings.resources().ballastBytes());
     }
 
     private List<RawDocument> shownConfig() {
@@ -230,6 +243,7 @@ public final class Member implements AutoCloseable {
     /** Opens a member. It starts empty instead if its files do not open and {@code canResync} accepts that error. */
     public static Member openOrResync(
             MemberSettings settings, Supplier<Stamp> fresh, Predicate<RuntimeException> canResync) {
+        ballast(settings).releaseIfFull();
         DamagedMember damaged = new DamagedMember(settings.folder(), settings.address());
         if (damaged.isHalfMoved()) {
             damaged.setAside(fresh.get(), "an earlier start found damage");
@@ -261,6 +275,7 @@ public final class Member implements AutoCloseable {
         Engine engine = null;
         AppliedMark mark = null;
         try {
+            folder.warnIfSplit();
             engine = folder.openStore(settings.resources(), RaftFolder.hasLog(folder.path()));
             mark = new AppliedMark(
                     owner.isPresent()
@@ -319,8 +334,13 @@ public final class Member implements AutoCloseable {
             set.runMaintenance();
             stampFormat();
         });
+        var _ = disk.monitor().status(); // Releases the ballast of an idle member too.
         maintenance.tick();
         Optional.ofNullable(local).ifPresent(Member::runMaintenance);
+    }
+
+    public DiskMaintenance maintenance() {
+        return maintenance;
     }
 
     public Scrubber scrubber() {
@@ -331,9 +351,13 @@ public final class Member implements AutoCloseable {
         return fsyncLock;
     }
 
-    /** How full the disk of its data is. */
-    public DataFolder.Disk disk() {
-        return folder.disk();
+    /** Measures the volume of the data directory. */
+    public Volume disk() {
+        return Volume.of(folder.path());
+    }
+
+    public DiskMonitor diskMonitor() {
+        return disk.monitor();
     }
 
     public BackupCheckpoints backups() {

@@ -40,7 +40,8 @@ import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.DataFolder;
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskMonitor;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -157,7 +158,7 @@ public final class OfflineMember implements AutoCloseable {
             parts = new WriteParts(
                     views,
                     new Terms(group, views),
-                    new Proposer(group, clock, new DiskReserve(folder::freeBytes, 0, Clock.SYSTEM), () -> 0),
+                    new Proposer(group, clock, new DiskAdmission(DiskMonitor.of(folder.path(), 0), () -> 0), () -> 0),
                     new Indexer(context, () -> DataFormat.LATEST),
                     Validators.in(() -> context),
                     PlacementGuard.OPEN,

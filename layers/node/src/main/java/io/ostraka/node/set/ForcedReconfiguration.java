@@ -7,7 +7,6 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -278,8 +277,6 @@ final class ForcedReconfiguration {
             return forward(newest);
         }
         set.parts().engine().files().checkNotFrozen("force a configuration");
-        Path directory = set.parts().folder();
-        set.parts().engine().files().checkpointSpace().checkRoom(directory, RaftFolder.bytes(directory));
         set.checkRecovery(operation);
         BsonDocument reply = new BsonDocument();
         set.changes().change(() -> reply.putAll(replaceGroup(next)));

@@ -3,12 +3,12 @@ package io.ostraka.node.set;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import io.ostraka.storage.directory.DiskReserve;
-import io.ostraka.storage.directory.DiskReserve.Capacity;
-import io.ostraka.storage.directory.SecondaryHeadroom.Headroom;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskAdmission.Report;
+import io.ostraka.storage.directory.DiskMonitor;
+import io.ostraka.storage.directory.DiskState;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,69 +16,65 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
-/** Makes the primary reject writes that only a minority has disk space for. */
+/** Carries the disk state of each secondary to the primary's {@link DiskAdmission}. */
 @NullMarked
 public final class MemberDisks {
-    /** The field in which a member reports that it has reached its disk reserve. */
+    /** Whether the member's state is worse than {@code NORMAL}. */
     static final String FULL_FIELD = "diskFull";
 
-    /** The field in which a member reports the largest write that fits. Earlier releases omit it. */
-    static final String CAPACITY_FIELD = "diskCapacity";
+    /** The member's window, which is 0 in the state {@code FULL}. */
+    private static final String WINDOW_FIELD = "diskCapacity";
 
-    /** The field in which a secondary reports that it has paused replication. Earlier releases omit it. */
-    static final String PAUSED_FIELD = "diskPaused";
+    private static final String PAUSED_FIELD = "diskPaused";
 
-    /** The field in which a member reports its {@link Headroom}. Earlier releases omit it. */
-    static final String HEADROOM_FIELD = "diskHeadroom";
+    /** The free space above the floor. Only a primary of release 0.3.0 reads it. */
+    private static final String HEADROOM_FIELD = "diskHeadroom";
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Applies while the majority lacks space, and during bulk writes, which count at their worst until a poll. */
+    /** Applies while a secondary lacks space, and during bulk writes, which use up the window. */
     private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(100);
 
     private static final long BULK_WRITE_BYTES = 1 << 20;
 
     private final ReplicaSet set;
-    private final DiskReserve reserve;
+    private final DiskAdmission admission;
     private final Operation operation;
     private final Map<String, CompletableFuture<Void>> requests = new HashMap<>();
 
-    /** The last result by host: absent before the first one, and empty for an unreachable member. */
-    private final Map<String, Optional<Report>> reports = new ConcurrentHashMap<>();
+    /** The last reply of each reachable member, by host. */
+    private final Map<String, Reply> replies = new ConcurrentHashMap<>();
 
-    private record Report(MemberProbe probe, long admittedBefore, long catchUpBytes) {
-        Capacity capacity() {
-            return new Capacity(probe.host(), bytes(CAPACITY_FIELD));
-        }
-
-        Headroom headroom() {
-            return new Headroom(probe.host(), bytes(HEADROOM_FIELD) - catchUpBytes, admittedBefore);
-        }
-
-        boolean isFull() {
-            return !probe.hasDiskSpace();
-        }
-
-        boolean isPaused() {
-            return MemberDisks.isPaused(probe.status());
-        }
-
-        private long bytes(String field) {
-            return probe.status().getInt64(field, new BsonInt64(Long.MAX_VALUE)).getValue();
+    private record Reply(MemberProbe probe, long admittedBefore) {
+        Report report() {
+            long window = probe.status()
+                    .getInt64(WINDOW_FIELD, new BsonInt64(Long.MAX_VALUE))
+                    .getValue();
+            DiskState belowReserve = window > 0 ? DiskState.LOW : DiskState.FULL;
+            return new Report(
+                    probe.host(), probe.hasDiskSpace() ? DiskState.NORMAL : belowReserve, window, admittedBefore);
         }
     }
 
     private MemberDisks(ReplicaSet set, Operation operation) {
         this.set = set;
         this.operation = operation;
-        reserve = set.parts().reserve();
+        admission = set.parts().disk();
+    }
+
+    /** Adds this member's report to its status. */
+    static void describe(ReplicaSet set, BsonDocument status) {
+        DiskMonitor.Status disk = set.parts().disk().monitor().status();
+        status.append(FULL_FIELD, BsonBoolean.valueOf(disk.state() != DiskState.NORMAL))
+                .append(WINDOW_FIELD, new BsonInt64(disk.windowBytes()))
+                .append(HEADROOM_FIELD, new BsonInt64(disk.freeBytes() - disk.floorBytes()))
+                .append(PAUSED_FIELD, BsonBoolean.valueOf(isPaused(set)));
     }
 
     /** Whether this member has paused replication for lack of disk space. */
@@ -100,7 +96,7 @@ public final class MemberDisks {
                 disks.runRound();
             }
         } finally {
-            var _ = disks.limitWrites(List.of(), 0);
+            disks.admission.setReports(List.of(), 0);
         }
     }
 
@@ -110,18 +106,21 @@ public final class MemberDisks {
             return;
         }
         List<String> others = otherVoterHosts();
-        long admitted = reserve.secondaries().admittedBytes();
+        long admitted = admission.admittedBytes();
         poll(others, admitted);
         for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
             // A member in initial sync is configured to vote, but is not part of the majority yet.
             List<UUID> active = activeVoters().map(RaftMember::id).toList();
-            boolean enough = limitWrites(
-                    lastReports(others).stream()
-                            .filter(report -> active.contains(report.probe().id()))
-                            .toList(),
-                    Math.min(others.size() + 1, active.size()) / 2);
+            List<Report> reports = others.stream()
+                    .flatMap(host -> Stream.ofNullable(replies.get(host)))
+                    .filter(reply ->
+                            active.contains(reply.probe().id()) && reply.probe().acknowledgesWrites())
+                    .map(Reply::report)
+                    .toList();
+            admission.setReports(reports, Math.min(others.size() + 1, active.size()) / 2);
             operation.sleep(FAST_POLL_INTERVAL);
-            if (!enough || reserve.secondaries().admittedBytes() - admitted >= BULK_WRITE_BYTES) {
+            if (reports.stream().anyMatch(report -> report.state() != DiskState.NORMAL)
+                    || admission.admittedBytes() - admitted >= BULK_WRITE_BYTES) {
                 return;
             }
         }
@@ -147,6 +146,7 @@ public final class MemberDisks {
 
     /** Polls in parallel and waits only briefly, so that a stalled member does not delay the reports of the others. */
     private void poll(List<String> hosts, long admitted) {
+        replies.keySet().retainAll(hosts);
         requests.values().removeIf(CompletableFuture::isDone);
         List<CompletableFuture<Void>> started = new ArrayList<>();
         for (String host : hosts) {
@@ -160,68 +160,11 @@ public final class MemberDisks {
     }
 
     private void request(String host, long admitted) {
-        // Read before the request, so that a member that keeps up has nothing to catch up on.
-        long commitIndex = runningGroup().map(RaftGroup::commitIndex).orElse(0L);
         // A request for a configured member also tells an emptied process that this replica set counts on it.
         Optional<MemberProbe> probe = set.config()
                 .flatMap(config -> config.member(host))
                 .map(member -> set.about(member, operation).map(status -> new MemberProbe(host, status)))
                 .orElseGet(() -> MemberProbe.of(set, host, operation));
-        reports.put(host, probe.map(found -> new Report(found, admitted, catchUpBytes(found, commitIndex))));
-    }
-
-    /** A lagging member must store the committed writes first, if a failure makes the majority depend on it. */
-    private long catchUpBytes(MemberProbe probe, long commitIndex) {
-        return runningGroup()
-                .map(raft -> raft.files()
-                        .catchUpBytes(
-                                probe.logEndIndex().orElse(commitIndex),
-                                commitIndex,
-                                raft.logEnd().index()))
-                .orElse(0L);
-    }
-
-    private Optional<RaftGroup> runningGroup() {
-        return set.raft().filter(raft -> !raft.hasEnded());
-    }
-
-    private List<Report> lastReports(List<String> hosts) {
-        reports.keySet().retainAll(hosts);
-        // The majority has committed without a paused or lagging member, which must not fail writes by replying first.
-        boolean complete = reports.keySet().containsAll(hosts);
-        return hosts.stream()
-                .flatMap(host -> reports.getOrDefault(host, Optional.empty()).stream())
-                .filter(report -> complete || !(report.isPaused() || report.catchUpBytes() > 0))
-                .toList();
-    }
-
-    /** Sets the limits for a majority with {@code needed} secondaries. Returns whether they are above their reserves. */
-    private boolean limitWrites(List<Report> all, int needed) {
-        List<Report> secondaries = all.stream()
-                .filter(report -> report.probe().acknowledgesWrites())
-                .toList();
-        boolean enough = hosts(secondaries, report -> !report.isFull()).size() >= needed;
-        boolean replicating = hosts(secondaries, report -> !report.isPaused()).size() >= needed;
-        reserve.setPausedMembers(replicating ? List.of() : hosts(all, Report::isPaused));
-        reserve.setFullMembers(enough ? List.of() : hosts(all, Report::isFull));
-        Comparator<Capacity> bySize = Comparator.comparingLong(Capacity::bytes);
-        reserve.setMajorityCapacity(secondaries.stream()
-                .map(Report::capacity)
-                .sorted(bySize.reversed())
-                .limit(needed)
-                .min(bySize)
-                .orElse(Capacity.UNLIMITED));
-        // A paused member does not catch up, so writes must stop waiting for it.
-        boolean lagging = replicating
-                && hosts(secondaries, report -> report.catchUpBytes() == 0).size() < needed;
-        reserve.secondaries().limitBy(secondaries.stream().map(Report::headroom).toList(), needed, lagging);
-        return enough;
-    }
-
-    private static List<String> hosts(List<Report> reports, Predicate<Report> condition) {
-        return reports.stream()
-                .filter(condition)
-                .map(report -> report.probe().host())
-                .toList();
+        probe.ifPresentOrElse(found -> replies.put(host, new Reply(found, admitted)), () -> replies.remove(host));
     }
 }

@@ -9,7 +9,6 @@ import io.ostraka.replication.raft.RaftGroup;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
@@ -61,10 +60,6 @@ record MemberProbe(String host, BsonDocument status) {
         ReplicaSet.Parts parts = set.parts();
         BsonTimestamp time = new BsonTimestamp(parts.views().time());
         MemberState state = set.state();
-        long unappliedBytes = set.raft()
-                .filter(raft -> !raft.hasEnded())
-                .map(RaftGroup::unappliedBytes)
-                .orElse(0L);
         BsonDocument about = new BsonDocument("set", new BsonString(parts.name()))
                 .append("id", new BsonString(parts.self().toString()))
                 .append("state", new BsonInt32(state.number()))
@@ -92,16 +87,6 @@ record MemberProbe(String host, BsonDocument status) {
                         CHANGING_MEMBERS,
                         BsonBoolean.valueOf(set.changes().membership.isChanging()))
                 .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
-                .append(
-                        MemberDisks.FULL_FIELD,
-                        BsonBoolean.valueOf(parts.reserve().wasReached()))
-                .append(
-                        MemberDisks.CAPACITY_FIELD,
-                        new BsonInt64(parts.reserve().capacityBytes()))
-                .append(
-                        MemberDisks.HEADROOM_FIELD,
-                        new BsonInt64(parts.engine().files().replicationHeadroom() - unappliedBytes))
-                .append(MemberDisks.PAUSED_FIELD, BsonBoolean.valueOf(MemberDisks.isPaused(set)))
                 .append(DAMAGED, BsonBoolean.valueOf(parts.engine().damage().isPresent()))
                 .append("locked", BsonBoolean.valueOf(parts.engine().files().isFrozen()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
@@ -110,6 +95,7 @@ record MemberProbe(String host, BsonDocument status) {
                 .append("ts", time)
                 .append("t", new BsonInt64(parts.views().term()))
                 .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
+        MemberDisks.describe(set, about);
         set.elected().ifPresent(at -> about.append("elected", at));
         set.identity().pendingRestore().ifPresent(restore -> about.append(PendingRestore.STATUS_FIELD, restore.time()));
         set.raft()
@@ -210,11 +196,6 @@ record MemberProbe(String host, BsonDocument status) {
         return status.isArray(LOG_END)
                 && status.isArray(MEMBERS)
                 && Arrays.compare(logEnd(), new long[] {position.term(), position.index()}) > 0;
-    }
-
-    /** Returns empty for an earlier release. */
-    OptionalLong logEndIndex() {
-        return status.isArray(LOG_END) ? OptionalLong.of(logEnd()[1]) : OptionalLong.empty();
     }
 
     private long[] logEnd() {

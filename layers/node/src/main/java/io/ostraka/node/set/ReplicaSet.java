@@ -28,7 +28,7 @@ import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageFailure;
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.wire.client.ClusterClient;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public final class ReplicaSet {
             Engine engine,
             StateMachine machine,
             IntSupplier stampedFormat,
-            DiskReserve reserve,
+            DiskAdmission disk,
             Views views,
             HybridClock time,
             Clock clock,

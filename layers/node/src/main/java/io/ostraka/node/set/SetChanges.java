@@ -14,8 +14,6 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -402,35 +400,14 @@ public final class SetChanges {
 
     /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
     void grow(Operation operation) {
-        checkRoomToGrow();
-        grow(0, this::checkRoomToGrow, operation);
-    }
-
-    private void checkRoomToGrow() {
-        Path log = RaftFolder.of(set.parts().folder());
-        set.parts()
-                .engine()
-                .files()
-                .checkpointSpace()
-                .checkRoom(Files.exists(log) ? log : set.parts().folder());
+        grow(0, operation);
     }
 
     void grow(long minTerm, Operation operation) {
-        grow(minTerm, () -> {}, operation);
-    }
-
-    /** Runs {@code finalCheck} once the queued writes are applied. If it fails, this member remains primary in a new term. */
-    private void grow(long minTerm, Runnable finalCheck, Operation operation) {
         set.parts().engine().files().checkNotFrozen("start replication");
         SetConfig.Member self = set.self().orElseThrow(ReplicaSet::notInitialized);
         UUID incarnation = set.parts().ids().uuid();
         set.group().current().close();
-        try {
-            finalCheck.run();
-        } catch (CommandException e) {
-            set.startAlone();
-            throw e;
-        }
         long term = Math.max(minTerm, set.term());
         set.parts().machine().withRaftLog().moveTo(RaftGroup.firstPosition(incarnation));
 

@@ -609,7 +609,6 @@ public final class ChangeList {
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
-        disk.deleteIndexKey();
         changes.add(new Change.DeleteEntry(
                 keys.index().ident(), key, id, versioned && keys.index().isReady()));
         bytes += key.bytes().length + 24L;

@@ -1,16 +1,18 @@
 package io.ostraka.node.write;
 
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskState;
 import org.jspecify.annotations.NullMarked;
 
-/** Classifies the changes of one proposal by how much of the disk reserve they may use. Not thread-safe. */
+/** Derives the {@link DiskState} that a proposal needs from its changes. Not thread-safe. */
 @NullMarked
 final class DiskDemand {
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean addsPreImages;
     private boolean deletesUserData;
-    private int deletedKeys;
     private boolean ofServer;
 
     void addData(boolean metadata) {
@@ -24,11 +26,6 @@ final class DiskDemand {
 
     void deleteDocument(boolean metadata) {
         deletesUserData |= !metadata;
-        deletedKeys++;
-    }
-
-    void deleteIndexKey() {
-        deletedKeys++;
     }
 
     /** Declares that the writes to {@code admin} and {@code config} are the server's own. */
@@ -40,29 +37,29 @@ final class DiskDemand {
         addsUserData |= other.addsData();
         addsPreImages |= other.addsPreImages;
         deletesUserData |= other.deletesUserData;
-        deletedKeys += other.deletedKeys;
     }
 
     boolean addsData() {
         return addsUserData || (addsMetadata && !ofServer);
     }
 
-    /** Whether {@link #admit} can reject the changes. */
-    boolean needsSpace() {
-        return addsData() || addsPreImages || deletesUserData;
+    private DiskState required() {
+        if (addsData() || addsPreImages) {
+            return DiskState.NORMAL;
+        }
+        return deletesUserData ? DiskState.LOW : DiskState.FULL;
     }
 
-    /** Throws OutOfDiskSpace unless the changes fit. Drops and the server's own records always pass. */
-    void admit(DiskReserve reserve, long bytes, long pendingBytes) {
-        if (addsData()) {
-            reserve.admit(bytes, pendingBytes);
-            return;
-        }
-        if (addsPreImages) {
-            reserve.admitPreImages(bytes, pendingBytes);
-        }
-        if (deletesUserData) {
-            reserve.admitDeletion(deletedKeys, bytes, pendingBytes);
+    /** Throws OutOfDiskSpace unless the changes are admitted. */
+    void admit(DiskAdmission admission, long bytes, long pendingBytes) {
+        try {
+            admission.admit(required(), bytes, pendingBytes);
+        } catch (CommandException e) {
+            if (addsData() || !addsPreImages) {
+                throw e;
+            }
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "%s This delete stores pre-images, so disable changeStreamPreAndPostImages first.", e.getMessage());
         }
     }
 }

@@ -13,9 +13,8 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
-import io.ostraka.storage.directory.DiskReserve;
-import io.ostraka.storage.directory.SecondaryHeadroom;
-import java.time.Duration;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +28,9 @@ public final class Proposer {
     /** How long after the end of a leadership a client waits for what became of its write. */
     private static final long AFTER_LEADERSHIP_NANOS = 500_000_000;
 
-    private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(100);
-
     private final ReplicaGroup group;
     private final HybridClock clock;
-    private final DiskReserve reserve;
+    private final DiskAdmission disk;
     private final PendingProposals pending;
     private final WriteGate gate = new WriteGate();
 
@@ -43,11 +40,11 @@ public final class Proposer {
     /** The size of the prepared transactions. Their commits cannot be rejected, so other writes leave room for them. */
     private final LongSupplier preparedBytes;
 
-    public Proposer(ReplicaGroup group, HybridClock clock, DiskReserve reserve, LongSupplier preparedBytes) {
+    public Proposer(ReplicaGroup group, HybridClock clock, DiskAdmission disk, LongSupplier preparedBytes) {
         this.preparedBytes = preparedBytes;
         this.group = group;
         this.clock = clock;
-        this.reserve = reserve;
+        this.disk = disk;
         pending = new PendingProposals(clock);
     }
 
@@ -76,14 +73,13 @@ public final class Proposer {
         return gate;
     }
 
-    /** What is kept free of the disk. */
-    public DiskReserve reserve() {
-        return reserve;
+    public DiskAdmission disk() {
+        return disk;
     }
 
     /** Throws OutOfDiskSpace, so that a writer can fail before it does work that could not be proposed. */
     public void checkDisk() {
-        reserve.check();
+        disk.admit(DiskState.NORMAL, 0, 0);
     }
 
     /** Applies the reserve to a large oplog entry. Small ones may use it, for example to shorten a TTL. */
@@ -149,7 +145,7 @@ public final class Proposer {
 
     private CompletableFuture<Fate> submit(
             LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
-        enter(locks, changes, operation, settled);
+        enter(locks, operation, settled);
         operation.proposes();
         changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
@@ -205,14 +201,14 @@ public final class Proposer {
 
     /** Returns the size of the proposed and prepared writes that still need disk space. */
     public long pendingDiskBytes() {
-        return pendingBytes.get() + DiskReserve.pendingShare(preparedBytes.getAsLong());
+        return pendingBytes.get() + preparedBytes.getAsLong();
     }
 
-    /** Every write passes through here, so this is where the disk reserve holds. */
+    /** Every write passes through here, so this is where disk space is checked. */
     private byte[] encode(ChangeList changes, Leadership leadership) {
         // After a step-down, the group rejects the write with a retryable error.
         if (!leadership.isOver()) {
-            changes.disk().admit(reserve, changes.diskBytes(), pendingDiskBytes());
+            changes.disk().admit(disk, changes.diskBytes(), pendingDiskBytes());
         }
         return changes.encode(reading());
     }
@@ -236,26 +232,13 @@ public final class Proposer {
         }
     }
 
-    private void enter(LockSet locks, ChangeList changes, Operation operation, Consumer<Fate> settled) {
+    private void enter(LockSet locks, Operation operation, Consumer<Fate> settled) {
         try {
-            awaitCatchUp(locks.leadership(), changes, operation);
             gate.enter(locks.leadership(), operation);
         } catch (CommandException refused) {
             settled.accept(new Fate.Refused(refused));
             locks.close();
             throw refused;
-        }
-    }
-
-    /** Delays a write that may not fit on a lagging secondary. It could not commit before that member catches up anyway. */
-    private void awaitCatchUp(Leadership leadership, ChangeList changes, Operation operation) {
-        SecondaryHeadroom secondaries = reserve.secondaries();
-        if (secondaries.isCatchingUp()
-                && changes.disk().needsSpace()
-                && reserve.mustAwaitCatchUp(changes.diskBytes(), pendingDiskBytes() + changes.diskBytes())) {
-            while (secondaries.isCatchingUp() && !leadership.isOver()) {
-                operation.sleep(CATCH_UP_POLL_INTERVAL);
-            }
         }
     }
 

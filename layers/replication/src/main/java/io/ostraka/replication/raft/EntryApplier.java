@@ -1,7 +1,5 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -204,7 +202,11 @@ final class EntryApplier extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
-            if (!retention.defersCheckpoint(at.getIndex()) && saveIfItFits(at)) {
+            if (!retention.defersCheckpoint(at.getIndex())) {
+                checkpoints.take(at, directory -> {
+                    state.save(directory);
+                    kept.saveIn(directory);
+                });
                 RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
                 checkpoints.deleteOld();
                 purging = log.purge(retention.truncationIndex(at.getIndex()));
@@ -218,22 +220,6 @@ final class EntryApplier extends BaseStateMachine {
         sinceCheckpoint = 0;
         checkpointIndex = at.getIndex();
         return RaftLog.INVALID_LOG_INDEX; // Ratis would truncate the log up to a valid index.
-    }
-
-    private boolean saveIfItFits(TermIndex at) throws IOException {
-        try {
-            checkpoints.take(at, directory -> {
-                state.save(directory);
-                kept.saveIn(directory);
-            });
-            return true;
-        } catch (CommandException e) {
-            if (e.code() != ErrorCode.OUT_OF_DISK_SPACE) {
-                throw e;
-            }
-            LogEvent.log(LOG.atWarn(), 20_000_919, "Cannot truncate the Raft log: {reason}", e.getMessage());
-            return false;
-        }
     }
 
     /** Whether neither a log truncation nor a checkpoint installation is running. */

@@ -45,32 +45,11 @@ final class IncomingCheckpoint {
     /** The checkpoint index of each staged transfer that a full disk ended. */
     private final Map<Path, Long> aborted = new HashMap<>();
 
-    private boolean hadRoom = true;
-
     IncomingCheckpoint(Path group, ReplicatedState state) {
         this.state = state;
         this.group = group;
         staging = group.resolve("tmp");
         received = staging.resolve("received");
-    }
-
-    /** Whether the tables received so far can be installed. Incomplete ones count, because a 0.2.0 primary can send a table last. */
-    synchronized boolean hasRoomToInstall() throws IOException {
-        boolean room = Files.notExists(received) || state.hasRoomToRestore(received);
-        for (Path transfer : Directories.list(staging, "snapshot-.*")) {
-            for (Path checkpoint : Directories.list(transfer, "checkpoint_.*")) {
-                room = room && state.hasRoomToRestore(checkpoint);
-            }
-        }
-        if (hadRoom && !room) {
-            LogEvent.log(
-                    LOG.atError(),
-                    20_000_943,
-                    "The resync is paused: the data directory has no room for a copy of {directory}, which is on another volume. Enlarge the volume of the data directory",
-                    received);
-        }
-        hadRoom = room;
-        return room;
     }
 
     /** Syncs each file as it completes, so that publishing takes about the same time for any size. */

@@ -1,8 +1,8 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -120,7 +120,7 @@ final class LogRetention {
 
     /** Returns the first index that the limits on disk space allow to keep for an unreachable follower. */
     long diskFloor() throws IOException {
-        return Math.max(keptFloor(), floor(Files.getFileStore(group).getUsableSpace()));
+        return Math.max(keptFloor(), floor(Volume.freeBytes(group)));
     }
 
     private long oldestIndex(State state, long atMost) {
@@ -133,7 +133,7 @@ final class LogRetention {
 
     /** The log may grow until it is as large as the remaining free disk space. */
     private long resourceFloor(long index) throws IOException {
-        return Math.max(index - MAX_ENTRIES, floor(Files.getFileStore(group).getUsableSpace()));
+        return Math.max(index - MAX_ENTRIES, floor(Volume.freeBytes(group)));
     }
 
     /** Returns the first index of the newest segments that hold {@code bytes}, or 0 if the log is smaller. */

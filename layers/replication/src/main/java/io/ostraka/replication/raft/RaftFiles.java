@@ -31,13 +31,19 @@ public final class RaftFiles {
     private final ReplicatedState state;
     private final LogRetention retention;
     private final TermFile term;
-    private final ApplyBacklog backlog = new ApplyBacklog();
     private volatile boolean locked;
     private int writers;
     private volatile @Nullable Path damaged;
 
     /** The space that the last refused entries need. */
     private volatile long extraBytes;
+
+    /** The entries up to {@code markIndex} total {@code markedBytes} since the previous mark, and later ones {@code laterBytes}. */
+    private long markIndex;
+
+    private long markedBytes;
+    private long laterBytes;
+    private long storedIndex;
 
     private volatile long offeredNanos;
     private volatile long checkpointRejectedNanos;
@@ -102,32 +108,27 @@ public final class RaftFiles {
         boolean accepted = acceptsEntries();
         if (accepted) {
             extraBytes = 0;
-            entries.forEach(entry -> backlog.add(entry.getIndex(), RaftEntry.appliedBytes(entry)));
+            entries.forEach(this::recordStored);
         }
         return accepted;
     }
 
-    long unappliedBytes(long appliedIndex, long lastIndex) {
-        return RaftEntry.APPLIED_COPIES * backlog.growthBytes(appliedIndex, lastIndex);
+    private synchronized void recordStored(LogEntryProto entry) {
+        storedIndex = entry.getIndex();
+        laterBytes += RaftEntry.appliedBytes(entry);
     }
 
     /**
-     * Estimates the disk space that a follower needs to store and apply the entries after its {@code followerIndex}, up to
-     * {@code commitIndex}. This member's log ends at {@code logEndIndex}.
+     * Returns an upper bound on the space for applying the stored entries. It is 0 once the committed ones are applied: a
+     * follower that paused because of later entries would never learn of their commit.
      */
-    public long catchUpBytes(long followerIndex, long commitIndex, long logEndIndex) {
-        if (followerIndex >= commitIndex) {
-            return 0;
+    private synchronized long unappliedBytes(long appliedIndex, long commitIndex) {
+        if (appliedIndex >= markIndex) {
+            markIndex = storedIndex;
+            markedBytes = appliedIndex >= storedIndex ? 0 : laterBytes;
+            laterBytes = 0;
         }
-        try {
-            return (1 + RaftEntry.APPLIED_COPIES)
-                    * SegmentFile.list(group).stream()
-                            .mapToLong(segment -> segment.estimatedBytes(followerIndex, commitIndex, logEndIndex))
-                            .sum();
-        } catch (IOException e) {
-            LOG.debug("Cannot measure the Raft log", e);
-            return 0;
-        }
+        return appliedIndex >= commitIndex ? 0 : RaftEntry.APPLIED_COPIES * (markedBytes + laterBytes);
     }
 
     /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */

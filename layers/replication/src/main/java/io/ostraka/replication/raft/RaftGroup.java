@@ -660,15 +660,6 @@ public final class RaftGroup implements ReplicaGroup {
         return files;
     }
 
-    public long commitIndex() {
-        return division().getRaftLog().getLastCommittedIndex();
-    }
-
-    /** Returns the disk space that applying the entries received so far will take. */
-    public long unappliedBytes() {
-        return files.unappliedBytes(applier.getLastAppliedTermIndex().getIndex(), logEnd().index());
-    }
-
     /** Returns the files that the committed log and the checkpoint have lost. Adjacent segments count as one. */
     public List<Path> missingFiles() throws IOException {
         if (closed) {

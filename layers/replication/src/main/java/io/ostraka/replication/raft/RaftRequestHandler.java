@@ -262,7 +262,7 @@ final class RaftRequestHandler {
 
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
-        if (!context.files().acceptsEntries() || !context.incoming().hasRoomToInstall()) {
+        if (!context.files().acceptsEntries()) {
             context.files().recordRejectedCheckpoint();
             context.incoming().chunkRejected(request.getSnapshotChunk());
             throw new IOException("The disk of this member is full");

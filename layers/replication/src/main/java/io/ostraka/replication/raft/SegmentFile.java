@@ -46,13 +46,6 @@ record SegmentFile(Path path, long first, OptionalLong last) {
                 : new SegmentFile(path, Long.parseLong(name[1]), OptionalLong.of(Long.parseLong(name[2])));
     }
 
-    /** Estimates the size of this segment's entries after {@code afterIndex}, up to and including {@code lastIndex}. */
-    long estimatedBytes(long afterIndex, long lastIndex, long logEndIndex) {
-        long end = last.orElse(logEndIndex);
-        long entries = Math.min(end, lastIndex) - Math.max(first - 1, afterIndex);
-        return entries <= 0 ? 0 : path.toFile().length() * entries / (end - first + 1);
-    }
-
     /** Verifies the checksums. Throws {@link RaftFailure} for any damage other than a torn final entry. */
     Contents scan() throws IOException {
         return scan(_ -> {});

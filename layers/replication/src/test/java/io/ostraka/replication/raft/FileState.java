@@ -3,7 +3,6 @@ package io.ostraka.replication.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.file.Directories;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
@@ -27,7 +26,6 @@ final class FileState implements ReplicatedState {
     private LogPosition applied;
     private int restores;
     private int saves;
-    private volatile long restorableBytes = Long.MAX_VALUE;
     private volatile Runnable preparation = () -> {};
     private volatile Runnable beforeApply = () -> {};
     private volatile LongPredicate full = _ -> false;
@@ -39,18 +37,6 @@ final class FileState implements ReplicatedState {
         } else {
             applied = LogPosition.start(new UUID(0, 0));
         }
-    }
-
-    void limitRestoresTo(long bytes) {
-        restorableBytes = bytes;
-    }
-
-    @Override
-    public boolean hasRoomToRestore(Path directory) throws IOException {
-        return Directories.list(directory, ".*").stream()
-                        .mapToLong(each -> each.toFile().length())
-                        .sum()
-                <= restorableBytes;
     }
 
     @Override

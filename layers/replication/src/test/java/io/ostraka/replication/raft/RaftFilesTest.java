@@ -3,24 +3,55 @@ package io.ostraka.replication.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftFilesTest {
-    @ParameterizedTest
-    @CsvSource({"209, 209, 0", "209, 205, 0", "204, 205, 500", "199, 209, 5000", "149, 204, 3000", "-1, 209, 6000"})
-    void catchingUpTakesThreeTimesTheMissingCommittedLog(
-            long followerIndex, long commitIndex, long logBytes, @TempDir Path group) throws IOException {
-        Path log = Files.createDirectory(group.resolve("current"));
-        Files.write(log.resolve("log_100-199"), new byte[1_000]);
-        Files.write(log.resolve("log_inprogress_200"), new byte[5_000]);
-        RaftFiles files = new RaftFiles(
-                group, new FileState(group), new LogRetention(group, RaftLimits.DEFAULT, Clock.SYSTEM), Clock.SYSTEM);
+    private RaftFiles files;
 
-        assertThat(files.catchUpBytes(followerIndex, commitIndex, 209)).isEqualTo(3 * logBytes);
+    /** The disk has room to apply five entries, but not six. */
+    @BeforeEach
+    void open(@TempDir Path group) {
+        FileState state = new FileState(group);
+        state.setFullWhile(extraBytes -> extraBytes > 11_000);
+        files = new RaftFiles(group, state, new LogRetention(group, RaftLimits.DEFAULT, Clock.SYSTEM), Clock.SYSTEM);
+    }
+
+    @Test
+    void aFollowerPausesUntilItHasAppliedEntriesThatMayNotFit() {
+        for (long index = 1; index <= 6; index++) {
+            assertThat(files.accepts(entry(index), 0, index - 1)).isTrue();
+        }
+        assertThat(files.accepts(entry(7), 0, 6)).isFalse();
+        assertThat(files.accepts(entry(7), 6, 6)).isTrue();
+    }
+
+    @Test
+    void aFollowerThatStaysSlightlyBehindDoesNotPause() {
+        for (long index = 1; index <= 100; index++) {
+            assertThat(files.accepts(entry(index), Math.max(0, index - 3), index - 1))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void uncommittedEntriesDoNotPauseAFollower() {
+        for (long index = 1; index <= 100; index++) {
+            assertThat(files.accepts(entry(index), 0, 0)).isTrue();
+        }
+    }
+
+    private static List<LogEntryProto> entry(long index) {
+        byte[] data = new RaftEntry(1, 1, index, 0, 1, new byte[1_000 - RaftEntry.HEADER]).encode();
+        return List.of(LogEntryProto.newBuilder()
+                .setIndex(index)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)))
+                .build());
     }
 }

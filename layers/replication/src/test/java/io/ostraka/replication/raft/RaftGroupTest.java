@@ -335,26 +335,6 @@ class RaftGroupTest extends RaftFixture {
 
     @Test
     @Tag("long")
-    void aFollowerReportsTheSpaceThatItsUnappliedEntriesNeed() throws Exception {
-        List<Node> followers = new ArrayList<>(three());
-        Node leader = leader(followers);
-        followers.remove(leader);
-        write(leader, "first");
-        Node slow = followers.getFirst();
-        until(() -> slow.state.texts().size() == 1);
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
-        slow.state.onApply(resumed::join);
-        try {
-            write(leader, "x".repeat(100_000));
-            until(() -> slow.group.unappliedBytes() >= 200_000);
-        } finally {
-            resumed.complete(null);
-        }
-        until(() -> slow.group.unappliedBytes() == 0);
-    }
-
-    @Test
-    @Tag("long")
     void aFollowerPausesBeforeSmallEntriesOutgrowItsDisk() throws Exception {
         List<Node> followers = new ArrayList<>(three());
         Node leader = leader(followers);

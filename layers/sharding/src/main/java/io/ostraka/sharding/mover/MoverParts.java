@@ -1,6 +1,7 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -13,7 +14,6 @@ import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -28,7 +28,7 @@ public record MoverParts(
         WriteParts writes,
         Transactions transactions,
         Supplier<String> address,
-        Supplier<DataFolder.Disk> disk,
+        Supplier<Volume> disk,
         ClusterClient client,
         ConfigLink config,
         PlacementRefresher refresher,

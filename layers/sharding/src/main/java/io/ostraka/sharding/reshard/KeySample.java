@@ -2,6 +2,7 @@ package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
@@ -17,7 +18,6 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.sharding.shard.SupportingIndex;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.storage.directory.DataFolder;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.Optional;
@@ -39,9 +39,9 @@ final class KeySample {
     private final Views views;
     private final Indexer indexer;
     private final Ids random;
-    private final Supplier<DataFolder.Disk> disk;
+    private final Supplier<Volume> disk;
 
-    KeySample(Views views, Indexer indexer, Ids random, Supplier<DataFolder.Disk> disk) {
+    KeySample(Views views, Indexer indexer, Ids random, Supplier<Volume> disk) {
         this.views = views;
         this.indexer = indexer;
         this.random = random;
@@ -80,9 +80,8 @@ final class KeySample {
                             new BsonBinary(key), document.size(), (int) entries.getSum(), (int) entries.getCount()),
                     key.length);
         });
-        DataFolder.Disk space = disk.get();
-        return new ReshardEstimateReply(
-                space.totalBytes() - space.usedBytes(), totals.owned(), totals.ownedBytes(), samples.values());
+        Volume space = disk.get();
+        return new ReshardEstimateReply(space.freeBytes(), totals.owned(), totals.ownedBytes(), samples.values());
     }
 
     private Totals sample(Namespace namespace, int count, BiConsumer<CollectionEntry, RawDocument> consumer) {

@@ -2,9 +2,10 @@ package io.ostraka.storage.directory;
 
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.PrivateFiles;
+import io.ostraka.core.file.Volume;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageResources;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -23,12 +24,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A folder held by this process alone until it is closed. The lock is the file's lock of the operating system, so it
  * goes with the process, however that ends.
  */
 public final class DataFolder implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
     private static final String LOCK = "ostraka.lock";
 
     /** Exists once a store has been created, so that a lost store is not mistaken for a new member. */
@@ -221,32 +225,17 @@ public final class DataFolder implements AutoCloseable {
         stamp = next;
     }
 
-    /** The disk of a folder, in bytes, with all that others have there. */
-    public record Disk(long usedBytes, long totalBytes, long availableBytes) {}
-
-    public Disk disk() {
-        // A FileStore would need a free file descriptor to find the mount point.
-        File directory = path.toFile();
-        long total = directory.getTotalSpace();
-        return new Disk(total - directory.getFreeSpace(), total, freeBytes());
-    }
-
-    public long freeBytes() {
-        return freeBytes(path);
-    }
-
-    /** Returns the least free space of a data directory, its store and its Raft log, which an operator may have linked or mounted elsewhere. */
-    public static long freeBytes(Path directory) {
-        long least = directory.toFile().getUsableSpace();
+    /** Warns if the store or the Raft log is on another volume, whose free space nothing measures. */
+    public void warnIfSplit() {
         for (String name : List.of("db", "raft")) {
-            File child = directory.resolve(name).toFile();
-            // A missing directory reports no space, and a checkpoint can replace the store at any time.
-            long free = child.exists() ? child.getUsableSpace() : least;
-            if (free > 0 || child.exists()) {
-                least = Math.min(least, free);
+            if (Volume.differs(path.resolve(name), path)) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_001_161,
+                        "{directory} is on another volume than its data directory. The member stops if that volume fills up. Keep the data directory on one volume",
+                        path.resolve(name));
             }
         }
-        return least;
     }
 
     @Override

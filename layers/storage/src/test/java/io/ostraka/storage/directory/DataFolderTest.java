@@ -1,21 +1,15 @@
 package io.ostraka.storage.directory;
 
-import static io.ostraka.core.error.ErrorCode.OUT_OF_DISK_SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.format.DataFormat;
-import io.ostraka.core.time.Clock;
-import io.ostraka.storage.PendingWrites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,87 +103,5 @@ class DataFolderTest {
                 .isInstanceOf(FolderRefused.class)
                 .hasMessageContaining("Choose an empty directory");
         assertThat(folder.resolve("data").resolve("ostraka.stamp")).doesNotExist();
-    }
-
-    @Test
-    void writesAreRefusedBelowTheReserveAndGoOnAbove() {
-        AtomicLong free = new AtomicLong(100);
-        AtomicLong nanos = new AtomicLong(0);
-        Clock clock = new Clock() {
-            @Override
-            public long wallMillis() {
-                return 0;
-            }
-
-            @Override
-            public long nanos() {
-                return nanos.get();
-            }
-
-            @Override
-            public void pause(long nanos) {}
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-                return future.isDone(); // nobody waits here
-            }
-        };
-        DiskReserve reserve = new DiskReserve(free::get, 100, clock);
-        reserve.check();
-        free.set(99);
-        reserve.check(); // asked too short a time ago
-        nanos.addAndGet(1_000_000_000);
-        assertThatThrownBy(reserve::check)
-                .isInstanceOfSatisfying(
-                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
-        free.set(101);
-        nanos.addAndGet(1_000_000_000);
-        reserve.check();
-    }
-
-    @Test
-    void rejectsAWriteThatTheMajorityHasNoRoomFor() {
-        DiskReserve secondary = new DiskReserve(() -> 278 << 20, 256 << 20, Clock.SYSTEM);
-        secondary.check();
-        DiskReserve primary = new DiskReserve(() -> 1L << 40, 256 << 20, Clock.SYSTEM);
-        primary.setMajorityCapacity(new DiskReserve.Capacity("b:27017", secondary.capacityBytes()));
-        primary.admit(30 << 20, 30 << 20);
-        assertThatThrownBy(() -> primary.admit(31 << 20, 31 << 20))
-                .hasMessageContaining("b:27017")
-                .isInstanceOfSatisfying(
-                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
-    }
-
-    @Test
-    void reportsThatDeletesWaitForAPausedMajority() {
-        DiskReserve reserve = new DiskReserve(() -> 1L << 40, 256 << 20, Clock.SYSTEM);
-        reserve.setFullMembers(List.of("b:27017"));
-        assertThatThrownBy(reserve::check).hasMessageContaining("deletes still work");
-        reserve.setPausedMembers(List.of("b:27017"));
-        assertThatThrownBy(reserve::check).hasMessageContaining("paused on b:27017, so deletes fail and drops wait");
-    }
-
-    @Test
-    void rejectsAWriteWhoseCopiesWouldFillTheDisk() {
-        DiskReserve reserve = new DiskReserve(() -> 400 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admit(1 << 20, 48 << 20);
-        assertThatThrownBy(() -> reserve.admit(1 << 20, 256 << 20))
-                .isInstanceOfSatisfying(
-                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
-    }
-
-    @Test
-    void aLargeWriteNeedsRoomForEveryMemberOnItsDisk() {
-        long size = 25 << 20;
-        PendingWrites pending = new PendingWrites();
-        DiskReserve reserve = new DiskReserve(() -> 600 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.shareWith(pending::bytes);
-        pending.register("a0", "a", () -> size);
-        pending.register("a1", "a", () -> 0);
-        pending.register("b0", "b", () -> size);
-        pending.register("b1", "b", () -> 0);
-        assertThatThrownBy(() -> reserve.admit(size, size)).hasMessageContaining("The write needs");
-        pending.unregister("b1");
-        reserve.admit(size, size);
     }
 }

@@ -1,102 +1,108 @@
 package io.ostraka.storage.directory;
 
+import static io.ostraka.storage.directory.DiskState.FULL;
+import static io.ostraka.storage.directory.DiskState.LOW;
+import static io.ostraka.storage.directory.DiskState.NORMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
-import io.ostraka.storage.directory.SecondaryHeadroom.Headroom;
+import io.ostraka.storage.PendingWrites;
+import io.ostraka.storage.directory.DiskAdmission.Report;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DiskAdmissionTest {
-    private static final int MB = 1 << 20;
+    private static final long MB = 1 << 20;
+
+    private final PendingWrites process = new PendingWrites();
+
+    @TempDir
+    Path directory;
 
     @Test
-    void theMarginGrowsWithTheKeySize() {
-        DiskReserve reserve = withFreeBytes(12 * MB);
-        reserve.admitDeletion(3_000, 224_000, 224_000);
-        reserve.admitDeletion(33_000, 1_300_000, 1_300_000);
-        assertThatThrownBy(() -> reserve.admitDeletion(30, 224_000, 224_000)).hasMessageContaining("on the primary");
+    void eachStateAllowsLessThanTheOneBefore() {
+        withFree(300).admit(NORMAL, MB, MB);
+
+        assertRejected(() -> withFree(200).admit(NORMAL, 1, 1), "deletes still work");
+        withFree(200).admit(LOW, MB, MB);
+
+        assertRejected(() -> withFree(100).admit(LOW, 1, 1), "Drop a collection");
+        withFree(0).admit(FULL, MB, MB);
     }
 
     @Test
-    void pendingWritesCount() {
-        DiskReserve reserve = withFreeBytes(30 * MB);
-        reserve.admitDeletion(1400, MB, MB);
-        assertThatThrownBy(() -> reserve.admitDeletion(1400, MB, 2 * MB)).hasMessageContaining("on the primary");
+    void pendingWritesMustFitInTheWindowOfThePrimary() {
+        DiskAdmission admission = withFree(128 + 5 * 50);
+        admission.admit(NORMAL, MB, 50 * MB);
+        assertRejected(() -> admission.admit(NORMAL, MB, 51 * MB), "on the primary");
+        assertRejected(() -> admission.admit(LOW, 51 * MB, 51 * MB), "on the primary");
     }
 
     @Test
-    void singleDeletesLeaveRoomForACompaction() {
-        withFreeBytes(6 * MB).admitDeletion(2, 200, 200);
-        assertThatThrownBy(() -> withFreeBytes(4 * MB).admitDeletion(2, 200, 200))
-                .hasMessageContaining("on the primary");
+    void theBestMajorityDecides() {
+        DiskAdmission admission = withFree(1 << 20);
+        List<Report> reports = List.of(new Report("b:1", LOW, 10 * MB, 0), new Report("c:1", NORMAL, 99 * MB, 0));
+        admission.setReports(reports, 1);
+        admission.admit(NORMAL, MB, MB);
+
+        admission.setReports(reports, 2);
+        assertRejected(() -> admission.admit(NORMAL, MB, MB), "on b:1");
+        admission.admit(LOW, MB, MB);
     }
 
     @Test
-    void deletionsCountAgainstASecondaryUntilItReportsAgain() {
-        DiskReserve reserve = withFreeBytes(1L << 40);
-        Headroom first = new Headroom("b:27017", 12 * MB, 0);
-        reserve.secondaries().limitBy(List.of(first), 1, /* catchingUp= */ false);
-        reserve.admitDeletion(20_000, MB, MB);
-        assertThatThrownBy(() -> reserve.admitDeletion(20_000, MB, MB)).hasMessageContaining("on b:27017");
+    void anUnreachableSecondaryNeitherRejectsAWriteNorHidesAFullOne() {
+        DiskAdmission admission = withFree(1 << 20);
+        admission.setReports(List.of(), 1);
+        admission.admit(NORMAL, MB, MB);
 
-        reserve.secondaries()
-                .limitBy(
-                        List.of(new Headroom(
-                                "b:27017", 11 * MB, reserve.secondaries().admittedBytes())),
-                        1,
-                        /* catchingUp= */ false);
-        reserve.admitDeletion(20_000, MB, MB);
+        admission.setReports(List.of(new Report("b:1", FULL, 0, 0)), 1);
+        assertRejected(() -> admission.admit(LOW, 1, 1), "on b:1");
+        admission.admit(FULL, MB, MB);
     }
 
     @Test
-    void aStalledSecondaryDoesNotLimitDeletionsThatFitOnAnother() {
-        DiskReserve reserve = withFreeBytes(1L << 40);
-        reserve.admitDeletion(20_000, 100 * MB, 100 * MB);
-        List<Headroom> secondaries =
-                List.of(new Headroom("b:27017", 400 * MB, 0), new Headroom("c:27017", 300 * MB, 100 * MB));
-        reserve.secondaries().limitBy(secondaries, 1, /* catchingUp= */ false);
-        reserve.admitDeletion(20_000, MB, MB);
+    void writesUseUpTheWindowOfASecondaryUntilItReportsAgain() {
+        DiskAdmission admission = withFree(1 << 20);
+        admission.setReports(List.of(new Report("b:1", NORMAL, 16 * MB, 0)), 1);
+        assertRejected(() -> admission.admit(NORMAL, 17 * MB, 17 * MB), "on b:1");
+        admission.admit(NORMAL, 8 * MB, 8 * MB);
+        admission.admit(LOW, 8 * MB, 8 * MB);
+        assertRejected(() -> admission.admit(NORMAL, 1, 1), "on b:1");
 
-        reserve.secondaries().limitBy(secondaries, 2, /* catchingUp= */ false);
-        assertThatThrownBy(() -> reserve.admitDeletion(20_000, MB, MB)).hasMessageContaining("on b:27017");
+        admission.setReports(List.of(new Report("b:1", NORMAL, 8 * MB, admission.admittedBytes())), 1);
+        assertRejected(() -> admission.admit(NORMAL, 1, 9 * MB), "on b:1");
+        admission.admit(NORMAL, 8 * MB, 8 * MB);
     }
 
     @Test
-    void aBurstOfInsertsCountsAgainstASecondaryUntilItReportsAgain() {
-        DiskReserve reserve = withFreeBytes(1L << 40);
-        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 320 * MB, 0)), 1, /* catchingUp= */ false);
-        for (int i = 0; i < 6; i++) {
-            reserve.admit(8 * MB, 8 * MB);
-        }
-        assertThatThrownBy(() -> reserve.admit(8 * MB, 8 * MB)).hasMessageContaining("on b:27017");
-
-        reserve.secondaries().limitBy(List.of(new Headroom("b:27017", 280 * MB, 48 * MB)), 1, /* catchingUp= */ false);
-        reserve.admit(8 * MB, 8 * MB);
+    void aLargeWriteNeedsRoomForEveryMemberOfTheProcess() {
+        long size = 25 * MB;
+        DiskAdmission admission = withFree(600);
+        process.register("a0", "a", () -> size);
+        process.register("a1", "a", () -> 0);
+        process.register("b0", "b", () -> size);
+        process.register("b1", "b", () -> 0);
+        assertRejected(() -> admission.admit(NORMAL, size, size), "write less at once");
+        process.unregister("b1");
+        admission.admit(NORMAL, size, size);
     }
 
-    @Test
-    void aLargeDeletionIsCheckedAboveTheReserve() {
-        DiskReserve reserve = withFreeBytes(290 * MB);
-        reserve.admitDeletion(400, 20 * MB, 20 * MB);
-        assertThatThrownBy(() -> reserve.admitDeletion(3_600, 180 * MB, 180 * MB))
-                .hasMessageContaining("on the primary");
+    private DiskAdmission withFree(long megabytes) {
+        DiskMonitor.Usage usage = new DiskMonitor.Usage(megabytes * MB, 0, 0);
+        return new DiskAdmission(
+                new DiskMonitor(() -> usage, 256 * MB, new Ballast(directory, 0), Clock.SYSTEM), process::bytes);
     }
 
-    @Test
-    void onlyAWriteThatMayNotFitWaitsForALaggingSecondary() {
-        SecondaryHeadroom secondaries = new SecondaryHeadroom();
-        List<Headroom> reports = List.of(new Headroom("b:27017", 120 * MB, 0));
-        secondaries.limitBy(reports, 1, /* catchingUp= */ true);
-        assertThat(secondaries.mustAwaitCatchUp(MB, MB)).isFalse();
-        assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isTrue();
-
-        secondaries.limitBy(reports, 1, /* catchingUp= */ false);
-        assertThat(secondaries.mustAwaitCatchUp(MB, 16 * MB)).isFalse();
-    }
-
-    private static DiskReserve withFreeBytes(long bytes) {
-        return new DiskReserve(() -> bytes, 256 * MB, Clock.SYSTEM);
+    private static void assertRejected(Runnable write, String message) {
+        assertThatThrownBy(write::run)
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUT_OF_DISK_SPACE));
     }
 }

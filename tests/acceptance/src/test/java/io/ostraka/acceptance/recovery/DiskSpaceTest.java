@@ -4,7 +4,6 @@ import static io.ostraka.acceptance.recovery.LocalMembers.documents;
 import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
@@ -42,8 +41,6 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -134,32 +131,6 @@ class DiskSpaceTest {
                 .hasMessageContaining("disable changeStreamPreAndPostImages");
         database.runCommand(Document.parse("{collMod: 'c', changeStreamPreAndPostImages: {enabled: false}}"));
         assertThat(data.deleteMany(new Document()).getDeletedCount()).isEqualTo(10);
-    }
-
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    void aPrimaryResumesIfItsFirstCheckpointNoLongerFitsOnceWritesStop() throws IOException {
-        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
-        data(node.client()).insertOne(new Document());
-        Path raft = node.directory().resolve("raft");
-        // /proc is another volume and reports no free space.
-        Path full = Files.createSymbolicLink(root.resolve("full"), Path.of("/proc"));
-        var group = node.process().member().set().group();
-        group.leadership()
-                .orElseThrow()
-                .whenOver(
-                        () -> assertThat(full.toFile().renameTo(raft.toFile())).isTrue());
-        String startRaft = "{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}";
-
-        try {
-            assertThatThrownBy(() -> node.admin().run(startRaft)).hasMessageContaining("A checkpoint needs");
-        } finally {
-            Files.delete(raft);
-        }
-
-        assertThat(node.process().member().isLeader()).isTrue();
-        Awaiting.await(() -> catchThrowable(() -> data(node.client()).insertOne(new Document())) == null);
-        assertThat(data(members.restart(node).client()).countDocuments()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -290,8 +261,7 @@ class DiskSpaceTest {
         data(node.client()).insertMany(documents(0, 20, 60_000));
         // Lets the check at startup pass first.
         node.admin().run(FULL);
-        Awaiting.await(
-                () -> node.process().member().parts().proposer().reserve().wasReached());
+        Awaiting.await(() -> node.process().member().maintenance().wasLow());
         node.admin().run("{setParameter: 1, diskReserveMegabytes: 256}");
         for (int round = 0; round < 5; round++) {
             data(node.client()).updateMany(new Document(), Document.parse("{$inc: {version: 1}}"));

@@ -2,7 +2,6 @@ package io.ostraka.acceptance.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.MongoException;
@@ -16,10 +15,9 @@ import com.mongodb.client.result.DeleteResult;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.core.file.Directories;
+import io.ostraka.storage.directory.Ballast;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,11 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.bson.BsonBinary;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,11 +48,8 @@ class FullVolumeTest {
     private static final int SMALL_MEGABYTES = 900;
     private static final long LEFT_BYTES = 60 << 20;
 
-    private enum OnVolume {
-        EVERYTHING,
-        RAFT,
-        ALL_BUT_DB_AND_RAFT
-    }
+    /** Between the floor and the reserve. */
+    private static final long LOW_BYTES = 180 << 20;
 
     @TempDir
     Path root;
@@ -93,7 +85,7 @@ class FullVolumeTest {
                     new Admin(member).run("{fsync: 1}");
                 }
                 if ((i == 0 ? primaryMegabytes : secondaryMegabytes) == SMALL_MEGABYTES) {
-                    fillers.add(takeSpace(volumes.get(i)));
+                    fillers.add(takeSpace(volumes.get(i), LOW_BYTES));
                 }
             }
             Awaiting.await(() -> !acceptsInserts(data));
@@ -108,11 +100,56 @@ class FullVolumeTest {
 
             data.drop();
             for (Path filler : fillers) {
-                Awaiting.await(() -> filler.toFile().getUsableSpace() > 2 * LEFT_BYTES);
+                Awaiting.await(() -> filler.toFile().getUsableSpace() > LOW_BYTES + LEFT_BYTES);
                 Files.delete(filler);
             }
             Awaiting.await(() -> acceptsInserts(data));
         }
+    }
+
+    @Test
+    void theBallastLetsADropReplicateAfterAnotherProgramFillsTheVolumes() throws IOException {
+        String primary = start(600);
+        String secondary = start(600);
+        try (MongoClient client = connect(primary);
+                MongoClient second = connect(secondary)) {
+            initiate(client, List.of(member(0, primary, 1), member(1, secondary, 0)));
+            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
+            insert(data, 100);
+            new Admin(client).run("{fsync: 1}");
+            new Admin(second).run("{fsync: 1}");
+            List<Path> fillers = new ArrayList<>();
+            for (Path volume : volumes) {
+                Awaiting.await(() -> ballastBytes(volume) == Ballast.STANDARD_BYTES);
+                fillers.add(allocateAllBut(volume, 1 << 20));
+                Awaiting.await(() -> ballastBytes(volume) == 0);
+            }
+
+            assertThatThrownBy(() -> data.deleteMany(new Document())).hasMessageContaining("Drop a collection");
+            data.withWriteConcern(WriteConcern.W2).drop();
+
+            for (Path filler : fillers) {
+                Files.delete(filler);
+            }
+            Awaiting.await(() -> acceptsInserts(data));
+            volumes.forEach(volume -> Awaiting.await(() -> ballastBytes(volume) == Ballast.STANDARD_BYTES));
+        }
+    }
+
+    private static long ballastBytes(Path volume) {
+        return volume.resolve("ostraka.ballast").toFile().length();
+    }
+
+    /** Takes the space that is free now, but not what the member frees meanwhile. */
+    private static Path allocateAllBut(Path volume, long leftBytes) throws IOException {
+        Path filler = volume.resolve("filler");
+        byte[] block = new byte[1 << 20];
+        try (OutputStream out = Files.newOutputStream(filler)) {
+            for (long rest = volume.toFile().getUsableSpace() - leftBytes; rest >= block.length; rest -= block.length) {
+                out.write(block);
+            }
+        }
+        return filler;
     }
 
     @Test
@@ -290,146 +327,6 @@ class FullVolumeTest {
         }
     }
 
-    @Test
-    void aCheckpointDoesNotFillASeparateRaftVolume() throws IOException {
-        String primary = start(3000);
-        try (MongoClient client = connect(primary)) {
-            initiate(client, List.of(member(0, primary, 1), member(1, start(620, OnVolume.RAFT), 0)));
-            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
-            assertThatThrownBy(() -> insert(data, Integer.MAX_VALUE)).hasMessageContaining("disk");
-            Awaiting.await(() -> processes.getLast().output().contains("Cannot truncate the Raft log"));
-            data.drop();
-        }
-    }
-
-    @Test
-    void aSecondMemberIsRejectedIfTheFirstCheckpointDoesNotFit() throws IOException {
-        String primary = start(400, OnVolume.RAFT);
-        try (MongoClient client = connect(primary)) {
-            initiate(client, List.of(member(0, primary, 1)));
-            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
-            new Admin(client).run("{setParameter: 1, diskReserveMegabytes: 100}");
-            insert(data, 1500);
-            Document config = new Document("_id", "r")
-                    .append("version", 2)
-                    .append("members", List.of(member(0, primary, 1), member(1, start(3000), 0)));
-            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
-                    .hasMessageContaining("A checkpoint needs");
-            assertThat(acceptsInserts(data)).isTrue();
-        }
-    }
-
-    @Test
-    void theLeastSpaceThatAdmitsASecondMemberIsEnough() throws IOException {
-        String primary = start(400, OnVolume.RAFT);
-        try (MongoClient client = connect(primary)) {
-            initiate(client, List.of(member(0, primary, 1)));
-            Document add = new Document(
-                    "replSetReconfig",
-                    new Document("_id", "r")
-                            .append("version", 2)
-                            .append("members", List.of(member(0, primary, 1), member(1, start(3000), 0))));
-            Path volume = volumes.getFirst();
-            new Admin(client).run("{fsync: 1}");
-            try (FileChannel filler = FileChannel.open(takeSpace(volume), StandardOpenOption.WRITE)) {
-                while (catchThrowable(() -> client.getDatabase("admin").runCommand(add))
-                        instanceof RuntimeException e) {
-                    assertThat(e).hasMessageContaining("OutOfDiskSpace");
-                    long needed = Long.parseLong(e.getMessage().replaceAll(".*needs (\\d+).*", "$1"));
-                    filler.truncate(filler.size() - (needed - volume.toFile().getUsableSpace()));
-                }
-            }
-            awaitPrimary(client);
-        }
-    }
-
-    @Test
-    void aForcedRecoveryIsRejectedIfItsCheckpointDoesNotFit() throws IOException {
-        String survivor = start(400, OnVolume.ALL_BUT_DB_AND_RAFT);
-        try (MongoClient client = connect(survivor)) {
-            initiate(client, List.of(member(0, survivor, 1), member(1, start(3000), 0)));
-            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
-            insert(data, 300);
-            processes.getLast().kill();
-            Path filler = takeSpace(volumes.getFirst());
-            Document force = new Document(
-                            "replSetReconfig",
-                            new Document("_id", "r")
-                                    .append("version", 2)
-                                    .append("members", List.of(member(0, survivor, 1))))
-                    .append("force", true);
-
-            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(force))
-                    .hasMessageContaining("A checkpoint needs");
-
-            Files.delete(filler);
-            client.getDatabase("admin").runCommand(force);
-            assertThat(data.countDocuments()).isEqualTo(300);
-        }
-    }
-
-    @Test
-    void aResyncFromASeparateRaftVolumeWaitsForRoom() throws IOException {
-        String primary = start(3000);
-        String joining = start(600, OnVolume.ALL_BUT_DB_AND_RAFT);
-        try (MongoClient client = connect(primary);
-                MongoClient second = connect(joining)) {
-            initiate(client, List.of(member(0, primary, 1)));
-            insert(client.getDatabase("d").getCollection("c"), 400);
-            Path filler = takeSpace(volumes.getLast());
-            Document config = new Document("_id", "r")
-                    .append("version", 2)
-                    .append(
-                            "members",
-                            List.of(member(0, primary, 1), member(1, joining, 0).append("votes", 0)));
-            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(new Document("replSetReconfig", config)))
-                    .hasMessageContaining("the primary will keep retrying");
-            Awaiting.await(() -> processes.getLast().output().contains("The resync is paused"));
-            Awaiting.await(() -> reportsPausedMember(client));
-
-            Files.delete(filler);
-            Awaiting.await(() -> new Admin(second).run("{hello: 1}").getBoolean("secondary"));
-            assertThat(second.getDatabase("d").getCollection("c").countDocuments())
-                    .isEqualTo(400);
-        }
-    }
-
-    @Test
-    void aBackupLeavesRoomForARunningRaftCheckpoint() throws IOException {
-        String primary = start(1700, OnVolume.RAFT);
-        Path volume = volumes.getFirst();
-        Path directory = root.resolve(primary.substring(primary.indexOf(':') + 1));
-        try (MongoClient client = connect(primary)) {
-            initiate(client, List.of(member(0, primary, 1), member(1, start(3000), 0)));
-            Path checkpoints = Directories.list(volume, ".{36}").getFirst().resolve("sm");
-            Files.createDirectory(volume.resolve("backups"));
-            Files.createSymbolicLink(directory.resolve("ostraka.checkpoints"), directory.resolve("raft/backups"));
-            BsonBinary lease = new BsonBinary(new UUID(1, 1));
-            client.getDatabase("admin")
-                    .runCommand(new Document("backupLease", lease)
-                            .append("seconds", 300)
-                            .append("maxBytes", 1L << 32));
-            MongoCollection<Document> data = client.getDatabase("d").getCollection("c");
-
-            CompletableFuture<Document> backup = CompletableFuture.supplyAsync(() -> {
-                Awaiting.await(() -> Files.exists(checkpoints.resolve("unfinished.tmp")));
-                return client.getDatabase("admin").runCommand(new Document("backupCheckpoint", lease));
-            });
-            byte[] payload = new byte[1 << 20];
-            try {
-                while (!backup.isDone()) {
-                    random.nextBytes(payload);
-                    data.insertOne(new Document("p", payload));
-                }
-            } catch (MongoServerException e) {
-                assertThat(e).hasMessageContaining("disk space");
-            }
-
-            assertThatThrownBy(backup::join).hasMessageContaining("A checkpoint needs");
-            data.drop();
-        }
-    }
-
     private static MongoClient connect(String host) {
         return MongoClients.create("mongodb://" + host + "/?directConnection=true&timeoutMS=40000");
     }
@@ -470,16 +367,20 @@ class FullVolumeTest {
                 deleted = delete.get().getDeletedCount();
             } while (deleted > 0);
         } catch (MongoServerException e) {
-            assertThat(e).hasMessageContaining("The delete needs");
+            assertThat(e).hasMessageContaining("available disk space");
         }
     }
 
     /** Uses up most of the reserve, as another program would. */
     private static Path takeSpace(Path volume) throws IOException {
+        return takeSpace(volume, LEFT_BYTES);
+    }
+
+    private static Path takeSpace(Path volume, long leftBytes) throws IOException {
         Path filler = volume.resolve("filler");
         byte[] block = new byte[1 << 20];
         try (OutputStream out = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (volume.toFile().getUsableSpace() > LEFT_BYTES) {
+            while (volume.toFile().getUsableSpace() > leftBytes) {
                 out.write(block);
             }
         }
@@ -504,14 +405,8 @@ class FullVolumeTest {
     }
 
     private String start(int megabytes) throws IOException {
-        return start(megabytes, OnVolume.EVERYTHING);
-    }
-
-    private String start(int megabytes, OnVolume layout) throws IOException {
-        boolean onlyRaft = layout == OnVolume.RAFT;
         String port = Integer.toString(ChildProcess.freePorts(1));
         Path directory = Files.createDirectory(root.resolve(port));
-        Path volume = onlyRaft ? Files.createDirectory(root.resolve(port + "-raft")) : directory;
         List<String> server = ChildProcess.command(
                 ChildProcess.classPath(),
                 "io.ostraka.server.cli.Main",
@@ -522,25 +417,8 @@ class FullVolumeTest {
                 directory.toString(),
                 "--port",
                 port);
-        if (layout == OnVolume.ALL_BUT_DB_AND_RAFT) {
-            ChildProcess.startCommand(server, FullVolumeTest::isReady).close();
-            Path files = Files.move(directory, root.resolve(port + "-files"));
-            Files.createDirectories(files.resolve("raft"));
-            Files.createDirectory(directory);
-            server = new ArrayList<>(server);
-            server.addAll(
-                    0,
-                    List.of(
-                            "sh",
-                            "-c",
-                            "cp -r \"$0-files\"/ostraka.* \"$0\" && ln -s \"$0-files/db\" \"$0-files/raft\" \"$0\" && exec \"$@\"",
-                            directory.toString()));
-        }
-        processes.add(ChildProcess.startCommand(onVolume(volume, megabytes, server), FullVolumeTest::isReady));
-        if (onlyRaft) {
-            Files.createSymbolicLink(directory.resolve("raft"), volume);
-        }
-        volumes.add(Path.of("/proc/" + processes.getLast().pid() + "/root" + volume));
+        processes.add(ChildProcess.startCommand(onVolume(directory, megabytes, server), FullVolumeTest::isReady));
+        volumes.add(Path.of("/proc/" + processes.getLast().pid() + "/root" + directory));
         return "127.0.0.1:" + port;
     }
 

@@ -22,7 +22,8 @@ import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.DiskAdmission;
+import io.ostraka.storage.directory.DiskState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ class PreparedTransactionsTest {
     @Test
     void diskSpaceIsKeptForTheWholeDocumentsOfACommit() {
         things.updateMany(new Document(), set("padding", new byte[100_000]));
-        member.member().parts().proposer().reserve().setMajorityCapacity(new DiskReserve.Capacity("other", 130_000));
+        reportDiskWindow(130_000);
         try (ClientSession session = begin()) {
             things.updateMany(session, new Document(), inc("n", 1));
             fails(ErrorCode.OUT_OF_DISK_SPACE.number(), () -> prepare(session));
@@ -141,11 +142,18 @@ class PreparedTransactionsTest {
         try (ClientSession session = begin()) {
             things.updateOne(session, eq("_id", 1), inc("n", 1));
             BsonTimestamp time = prepare(session);
+            reportDiskWindow(130_000);
             fails(ErrorCode.OUT_OF_DISK_SPACE.number(), () -> things.updateOne(eq("_id", 2), inc("n", 1)));
             commit(session, time);
         }
+        reportDiskWindow(130_000);
         things.updateOne(eq("_id", 2), inc("n", 1));
         assertThat(List.of(n(0), n(1), n(2))).containsExactly(0, 1, 1);
+    }
+
+    private void reportDiskWindow(long bytes) {
+        DiskAdmission disk = member.member().parts().proposer().disk();
+        disk.setReports(List.of(new DiskAdmission.Report("other", DiskState.NORMAL, bytes, disk.admittedBytes())), 1);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.replication;
 
+import io.ostraka.core.file.Volume;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
@@ -7,7 +8,6 @@ import io.ostraka.node.view.View;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.directory.DataFolder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -90,7 +90,7 @@ public final class MemberSections {
 
     private static BsonDocument rocksdb(Member member) {
         Engine engine = member.engine();
-        DataFolder.Disk disk = member.disk();
+        Volume disk = member.disk();
         return new BsonDocument(
                         "blockCacheBytes",
                         new BsonInt64(member.settings().resources().cacheUsedBytes()))
@@ -102,10 +102,10 @@ public final class MemberSections {
                                 engine.property("is-write-stopped") + engine.property("actual-delayed-write-rate") > 0))
                 .append("diskUsedBytes", new BsonInt64(disk.usedBytes()))
                 .append("diskTotalBytes", new BsonInt64(disk.totalBytes()))
-                .append("diskAvailableBytes", new BsonInt64(disk.availableBytes()))
+                .append("diskAvailableBytes", new BsonInt64(disk.freeBytes()))
                 .append(
                         "diskReserveBytes",
-                        new BsonInt64(member.parts().proposer().reserve().bytes()))
+                        new BsonInt64(member.diskMonitor().status().reserveBytes()))
                 .append("recordsBytes", new BsonInt64(member.engine().estimatedBytes(Family.RECORDS)))
                 .append("indexBytes", new BsonInt64(member.engine().estimatedBytes(Family.INDEX)))
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))

@@ -5,13 +5,13 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Volume;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
-import io.ostraka.storage.directory.DataFolder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -61,10 +61,10 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
     private static final List<String> FREE = List.of("freeStorageSize", "indexFreeStorageSize", "totalFreeStorageSize");
 
     private final Views views;
-    private final Supplier<DataFolder.Disk> diskUsage;
+    private final Supplier<Volume> diskUsage;
     private final CollectionStats stats;
 
-    public DbStatsCommand(CollectionStats stats, Views views, Supplier<DataFolder.Disk> diskUsage) {
+    public DbStatsCommand(CollectionStats stats, Views views, Supplier<Volume> diskUsage) {
         super(DiagnosticSpecs.DB_STATS.withParser(DbStatsCommand::parseRequest));
         this.stats = stats;
         this.views = views;
@@ -122,7 +122,7 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
             // RocksDB files contain no reusable space.
             FREE.forEach(name -> reply.put(name, new BsonDouble(0)));
         }
-        DataFolder.Disk disk = diskUsage.get();
+        Volume disk = diskUsage.get();
         reply.put("fsUsedSize", new BsonDouble(disk.usedBytes() / scale))
                 .put("fsTotalSize", new BsonDouble(disk.totalBytes() / scale));
         counted.ifPresent(counts -> reply.put("counted", counts));
