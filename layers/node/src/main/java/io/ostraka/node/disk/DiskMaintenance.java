@@ -176,12 +176,12 @@ public final class DiskMaintenance implements AutoCloseable {
             return;
         }
         Operation bounded = operation.task("checkpoint", Deadline.in(clock, REPLICATION_TIMEOUT_MILLIS));
-        if (raft.isCheckpointCurrent()) {
+        if (raft.log().isCheckpointCurrent()) {
             set.askForNoop(bounded); // Each checkpoint needs a log position of its own.
         } else {
             checkpointNanos = clock.nanos();
             machine.prepareSave();
-            var _ = bounded.await(raft.save());
+            var _ = bounded.await(raft.log().save());
         }
     }
 

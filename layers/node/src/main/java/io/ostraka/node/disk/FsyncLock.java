@@ -70,7 +70,7 @@ public final class FsyncLock {
         raft.files().setLocked(true);
         Clock clock = operation.deadline().clock();
         long start = clock.nanos();
-        while (!raft.isIdle()) {
+        while (!raft.log().isIdle()) {
             if (clock.nanos() - start >= timeoutNanos) {
                 throw ErrorCode.LOCK_TIMEOUT.because(
                         "Fsync lock timed out waiting for replication to pause. Retry the command.");

@@ -124,7 +124,7 @@ public final class Scrubber {
 
     private List<Path> missingRaftFiles() throws IOException {
         Optional<RaftGroup> group = raft.get();
-        return group.isPresent() ? group.get().missingFiles() : List.of();
+        return group.isPresent() ? group.get().log().missingFiles() : List.of();
     }
 
     private void verifyNotMissing(Path file) throws IOException {

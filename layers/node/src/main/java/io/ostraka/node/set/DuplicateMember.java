@@ -43,7 +43,7 @@ final class DuplicateMember {
 
     void clear() {
         duplicateIn = null;
-        set.raft().ifPresent(raft -> raft.setDuplicate(false));
+        set.raft().ifPresent(raft -> raft.elections().setDuplicate(false));
     }
 
     /** Checks in the background, unless this process is known to be the member. */
@@ -68,7 +68,10 @@ final class DuplicateMember {
     }
 
     private boolean follows(RaftGroup raft) {
-        return raft.leader().filter(id -> !id.equals(set.parts().self())).isPresent();
+        return raft.elections()
+                .leader()
+                .filter(id -> !id.equals(set.parts().self()))
+                .isPresent();
     }
 
     private void update(RaftGroup raft, Operation operation) {
@@ -85,8 +88,8 @@ final class DuplicateMember {
 
     /** Withdraws this process from elections if its original is running. */
     void detect(RaftGroup raft, Operation operation) {
-        if (raft.members().size() > 1 && set.identity().isDuplicate(operation)) {
-            raft.setDuplicate(true);
+        if (raft.membership().members().size() > 1 && set.identity().isDuplicate(operation)) {
+            raft.elections().setDuplicate(true);
             duplicateIn = raft;
             LogEvent.log(
                     LOG.atWarn(),

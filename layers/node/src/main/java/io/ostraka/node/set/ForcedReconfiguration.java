@@ -71,7 +71,7 @@ final class ForcedReconfiguration {
     }
 
     BsonDocument run() {
-        List<UUID> voters = raft.members().stream()
+        List<UUID> voters = raft.membership().members().stream()
                 .filter(RaftMember::votes)
                 .map(RaftMember::id)
                 .toList();
@@ -216,7 +216,7 @@ final class ForcedReconfiguration {
                     return member;
                 }
             }
-            if (raft.electionTimeoutMillis() > MAX_AWAITED_TIMEOUT_MILLIS) {
+            if (raft.elections().timeoutMillis() > MAX_AWAITED_TIMEOUT_MILLIS) {
                 for (MemberProbe member : running.values()) {
                     if (stepUp(member)) {
                         return member;
@@ -327,8 +327,9 @@ final class ForcedReconfiguration {
             throw ErrorCode.INVALID_REPLICA_SET_CONFIG.because(
                     "two of the hosts are the same member. %s", DuplicateMember.REMEDY);
         }
-        SetConfig config =
-                wanted.with(Math.clamp((long) wanted.version() + STEP, 1, Integer.MAX_VALUE), raft.term() + STEP);
+        SetConfig config = wanted.with(
+                Math.clamp((long) wanted.version() + STEP, 1, Integer.MAX_VALUE),
+                raft.elections().term() + STEP);
         return new KnownSet(present.config().setId().map(config::withSetId).orElse(config), ids);
     }
 

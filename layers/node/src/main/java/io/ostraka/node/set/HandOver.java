@@ -66,18 +66,18 @@ public final class HandOver {
                     java.time.Instant.ofEpochMilli(set.parts().clock().wallMillis()));
         }
         // Before it goes: where this member has the highest priority, the next primary would give it back at once.
-        raft.get().freeze(awayMillis);
+        raft.get().elections().freeze(awayMillis);
         try {
             set.changes().membership.transfer(raft.get(), heir, operation);
         } catch (CompletionException failed) {
             if (set.group().leadership().isPresent()) {
-                raft.get().freeze(0);
+                raft.get().elections().freeze(0);
                 throw EXCEEDED_TIME_LIMIT.because(
                         "Step-down failed because no secondary took over: %s",
                         failed.getCause().getMessage());
             }
         } catch (CommandException late) {
-            raft.get().freeze(0);
+            raft.get().elections().freeze(0);
             throw late;
         }
     }
@@ -104,7 +104,8 @@ public final class HandOver {
             return;
         }
         RaftGroup raft = set.raft().orElseThrow(ReplicaSet::notInitialized);
-        if (raft.isFrozen() || set.self().filter(SetConfig.Member::isElectable).isEmpty()) {
+        if (raft.elections().isFrozen()
+                || set.self().filter(SetConfig.Member::isElectable).isEmpty()) {
             throw electionFailed("this member is frozen or locked, has priority 0 or has a full disk");
         }
         Optional<String> primary = findPrimary(operation);
@@ -158,7 +159,7 @@ public final class HandOver {
     /** Returns the winner if it is another member, as one with a longer log or a higher priority can be. */
     private Optional<String> elect(RaftGroup raft, Operation operation) {
         try {
-            raft.control().startElection();
+            raft.elections().start();
         } catch (IOException e) {
             throw electionFailed(e.getMessage());
         }
@@ -209,6 +210,6 @@ public final class HandOver {
         if (set.group().leadership().isPresent()) {
             throw NOT_SECONDARY.because("cannot freeze node when primary or running for election. state: Primary");
         }
-        set.raft().orElseThrow(ReplicaSet::notInitialized).freeze(millis);
+        set.raft().orElseThrow(ReplicaSet::notInitialized).elections().freeze(millis);
     }
 }

@@ -36,9 +36,9 @@ final class InterimResync {
 
     /** Starts a round in the background if this member is an interim leader, or may have to become one. */
     void poll(RaftGroup raft) {
-        boolean needed = raft.control().isInterimLeader()
-                || raft.control().followsInterimLeader()
-                || (raft.isFrozen() && raft.leader().isEmpty());
+        boolean needed = raft.elections().isInterimLeader()
+                || raft.elections().followsInterimLeader()
+                || (raft.elections().isFrozen() && raft.elections().leader().isEmpty());
         if (needed && running.compareAndSet(false, true)) {
             Thread.startVirtualThread(() -> {
                 try {
@@ -56,10 +56,10 @@ final class InterimResync {
         Operation operation = Operation.ofProcess(
                 "resync", "admin", Deadline.never(set.parts().clock()));
         KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
-        if (raft.control().isInterimLeader()) {
+        if (raft.elections().isInterimLeader()) {
             resync(raft, known, operation);
         } else if (set.self().filter(SetConfig.Member::votes).isPresent() && mustLead(raft, known, operation)) {
-            raft.control().standAsInterimLeader();
+            raft.elections().standAsInterimLeader();
         }
     }
 
@@ -83,11 +83,11 @@ final class InterimResync {
                 .anyMatch(member -> probe(known, member, operation)
                         .filter(found -> found.state() != MemberState.PRIMARY
                                 && (known.member(found.id()).isEmpty()
-                                        || raft.members().stream()
+                                        || raft.membership().members().stream()
                                                 .noneMatch(
                                                         present -> present.id().equals(found.id()))))
                         .isPresent());
-        if (raft.leader().isEmpty()) {
+        if (raft.elections().leader().isEmpty()) {
             return waiting;
         }
         if (!waiting || !isLeaderIdle(raft, known, operation)) {
@@ -95,17 +95,19 @@ final class InterimResync {
             return false;
         }
         GracePeriod current = grace;
-        if (current == null || current.term() != raft.term()) {
+        if (current == null || current.term() != raft.elections().term()) {
             // Each of the leader's probes can take until its timeout.
             long millis = (electable.size() + 1) * ReplicaSet.ASKS_MILLIS;
-            current = new GracePeriod(raft.term(), Deadline.in(set.parts().clock(), millis));
+            current = new GracePeriod(
+                    raft.elections().term(), Deadline.in(set.parts().clock(), millis));
             grace = current;
         }
         return current.end().hasPassed();
     }
 
     private boolean isLeaderIdle(RaftGroup raft, KnownSet known, Operation operation) {
-        return raft.leader()
+        return raft.elections()
+                .leader()
                 .flatMap(known::member)
                 .flatMap(leader -> set.probe(leader, operation))
                 .filter(MemberProbe::isIdleInterimLeader)

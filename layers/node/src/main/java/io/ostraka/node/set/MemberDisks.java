@@ -1,7 +1,6 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.operation.Operation;
-import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.DiskAdmission.Report;
@@ -141,7 +140,8 @@ public final class MemberDisks {
     }
 
     private Stream<RaftMember> activeVoters() {
-        return set.raft().map(RaftGroup::members).orElse(List.of()).stream().filter(RaftMember::votes);
+        return set.raft().map(raft -> raft.membership().members()).orElse(List.of()).stream()
+                .filter(RaftMember::votes);
     }
 
     /** Polls in parallel and waits only briefly, so that a stalled member does not delay the reports of the others. */

@@ -5,7 +5,6 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.replication.raft.RaftGroup;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -72,16 +71,18 @@ record MemberProbe(String host, BsonDocument status) {
                 .append(
                         "frozen",
                         BsonBoolean.valueOf(set.raft()
-                                .map(raft -> !raft.control().canWinElection())
+                                .map(raft -> !raft.elections().canWin())
                                 .orElse(false)))
                 .append(
                         "settled",
-                        BsonBoolean.valueOf(set.raft().map(RaftGroup::isSettled).orElse(false)))
+                        BsonBoolean.valueOf(set.raft()
+                                .map(raft -> raft.membership().isSettled())
+                                .orElse(false)))
                 .append(
                         INTERIM_LEADER,
                         BsonBoolean.valueOf(set.raft()
-                                .map(RaftGroup::control)
-                                .filter(control -> control.isInterimLeader() && control.reachesMajority())
+                                .filter(raft -> raft.elections().isInterimLeader()
+                                        && raft.membership().reachesMajority())
                                 .isPresent()))
                 .append(
                         CHANGING_MEMBERS,
@@ -100,7 +101,7 @@ record MemberProbe(String host, BsonDocument status) {
         set.identity().pendingRestore().ifPresent(restore -> about.append(PendingRestore.STATUS_FIELD, restore.time()));
         set.raft()
                 .filter(raft -> !raft.hasEnded())
-                .map(RaftGroup::logEnd)
+                .map(raft -> raft.log().end())
                 .ifPresent(end -> about.append(
                         LOG_END, new BsonArray(List.of(new BsonInt64(end.term()), new BsonInt64(end.index())))));
         set.known()

@@ -24,7 +24,7 @@ final class MemberReplacement {
     /** Returns the configuration with the new IDs, if there are any. */
     static Optional<KnownSet> find(ReplicaSet set, KnownSet known, Operation operation) {
         Map<UUID, Long> silence =
-                set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
+                set.raft().map(raft -> raft.membership().silence()).orElse(Map.of());
         Map<Integer, UUID> ids = new HashMap<>(known.ids());
         known.ids().forEach((number, id) -> {
             SetConfig.Member member = known.member(id).orElseThrow();
@@ -53,7 +53,7 @@ final class MemberReplacement {
     /** Whether the Raft group has another member at this host, as after an {@link InterimResync}. */
     private static boolean hasUnstoredId(ReplicaSet set, KnownSet known, SetConfig.Member member) {
         return set.raft().stream()
-                .flatMap(raft -> raft.members().stream())
+                .flatMap(raft -> raft.membership().members().stream())
                 .anyMatch(other -> other.address().equals(member.host())
                         && known.member(other.id()).isEmpty());
     }

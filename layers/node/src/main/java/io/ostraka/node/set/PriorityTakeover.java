@@ -89,8 +89,8 @@ public final class PriorityTakeover {
 
     /** Returns the reachable members that outrank this one. Raft's priorities already leave out frozen, full and damaged members. */
     private Set<UUID> preferredMembers(RaftGroup raft) {
-        List<RaftMember> members = raft.members();
-        Map<UUID, Long> silence = raft.control().silence();
+        List<RaftMember> members = raft.membership().members();
+        Map<UUID, Long> silence = raft.membership().silence();
         int own = members.stream()
                 .filter(member -> member.id().equals(set.parts().self()))
                 .mapToInt(RaftMember::priority)

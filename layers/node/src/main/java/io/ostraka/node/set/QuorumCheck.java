@@ -47,7 +47,7 @@ final class QuorumCheck {
         }
         // Silent members come last, because probing one can take until the timeout.
         Map<UUID, Long> silence =
-                set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
+                set.raft().map(raft -> raft.membership().silence()).orElse(Map.of());
         List<RaftMember> voters = new ArrayList<>(voters(after));
         voters.sort(Comparator.comparingLong(voter -> silence.getOrDefault(voter.id(), 0L)));
         int responding = 0;

@@ -103,7 +103,7 @@ final class RaftMembership {
     private static boolean removesMovedVoter(RaftGroup raft, KnownSet before, KnownSet after) {
         return present(raft, before).stream()
                 .filter(member -> member.votes() && after.member(member.id()).isEmpty())
-                .anyMatch(member -> !raft.members().contains(member));
+                .anyMatch(member -> !raft.membership().members().contains(member));
     }
 
     private void follow(Set<UUID> skipped, Operation operation) {
@@ -132,7 +132,9 @@ final class RaftMembership {
 
     /** While Ratis adds a member, it makes no other change, does not hand over, and does not notice the loss of its majority. */
     private boolean mustPause(RaftGroup raft) {
-        return waiting.get() > 0 || raft.files().isLocked() || !raft.control().reachesMajority();
+        return waiting.get() > 0
+                || raft.files().isLocked()
+                || !raft.membership().reachesMajority();
     }
 
     static void awaitTurn(ReentrantLock lock, Operation operation) {
@@ -149,7 +151,7 @@ final class RaftMembership {
                 return false;
             }
             KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
-            raft.get().control().setConfiguredMembers(known.ids().values());
+            raft.get().membership().setConfiguredMembers(known.ids().values());
             List<RaftMember> before = present(raft.get(), known);
             List<RaftMember> next = nextStep(raft.get(), before, known, skipped, operation);
             if (next.equals(before)) {
@@ -177,10 +179,10 @@ final class RaftMembership {
     void replaceVoter(RaftGroup raft, KnownSet known, SetConfig.Member member, UUID id, Operation operation) {
         awaitTurn(following, operation);
         try {
-            List<RaftMember> next = new ArrayList<>(raft.members());
-            if (raft.control().isInterimLeader()
+            List<RaftMember> next = new ArrayList<>(raft.membership().members());
+            if (raft.elections().isInterimLeader()
                     && next.stream().noneMatch(present -> present.id().equals(id))) {
-                raft.control().setConfiguredMembers(known.ids().values());
+                raft.membership().setConfiguredMembers(known.ids().values());
                 next.add(raftMember(id, member));
                 join(member, id, raft, Optional.empty(), operation);
                 if (!change(raft, next, /* adds= */ true, operation)) {
@@ -195,7 +197,7 @@ final class RaftMembership {
                             .orElse(other.address())
                             .equals(member.host()))
                     .findFirst();
-            if (former.isPresent() && raft.control().isInterimLeader()) {
+            if (former.isPresent() && raft.elections().isInterimLeader()) {
                 next.remove(former.get());
                 var _ = change(raft, next, /* adds= */ false, operation);
             }
@@ -210,7 +212,7 @@ final class RaftMembership {
             return false;
         }
         try {
-            CompletableFuture<Void> change = raft.setMembers(next);
+            CompletableFuture<Void> change = raft.membership().change(next);
             if (adds && !awaitInitialSync(raft, change, next.getLast(), operation)) {
                 return false;
             }
@@ -224,21 +226,21 @@ final class RaftMembership {
     /** Returns false if it has paused the sync. The new member keeps the files that it has received. */
     private boolean awaitInitialSync(
             RaftGroup raft, CompletableFuture<Void> change, RaftMember added, Operation operation) {
-        var control = raft.control();
+        var membership = raft.membership();
         try {
             while (!change.isDone()) {
-                if (mustPause(raft) && control.interruptInitialSync()) {
+                if (mustPause(raft) && membership.interruptInitialSync()) {
                     return false;
                 }
                 // Ratis checks its own timeout only while there are no writes.
-                if (control.silence().getOrDefault(added.id(), 0L) > MAX_SYNC_SILENCE_MILLIS) {
+                if (membership.silence().getOrDefault(added.id(), 0L) > MAX_SYNC_SILENCE_MILLIS) {
                     throw notYet(added.address() + " stopped replying or ran out of disk space during initial sync");
                 }
                 operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
             }
             return true;
         } catch (CommandException e) {
-            var _ = control.interruptInitialSync(); // The primary's own task resumes it.
+            var _ = membership.interruptInitialSync(); // The primary's own task resumes it.
             throw e;
         }
     }
@@ -261,7 +263,7 @@ final class RaftMembership {
     /** Returns the members at their configured addresses. Ratis ignores a change of only an address. */
     private static List<RaftMember> present(RaftGroup raft, KnownSet known) {
         Map<UUID, String> addresses = known.addresses();
-        return raft.members().stream()
+        return raft.membership().members().stream()
                 .map(member -> member.at(addresses.getOrDefault(member.id(), member.address())))
                 .toList();
     }
@@ -340,7 +342,7 @@ final class RaftMembership {
         int own = known.member(set.parts().self())
                 .map(self -> Math.max(1, raftMember(id, self).priority()))
                 .orElse(1);
-        boolean answers = raft.control().silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
+        boolean answers = raft.membership().silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
         if (member.priority() <= own) {
             return member;
         }
@@ -354,19 +356,19 @@ final class RaftMembership {
     /** Transfers leadership, or throws CompletionException. Ratis needs the successor to have the highest priority, so the others are lowered until the next primary restores them. */
     void transfer(RaftGroup raft, Optional<UUID> successor, Operation operation) {
         if (successor.isEmpty()
-                && raft.members().stream()
+                && raft.membership().members().stream()
                                 .mapToInt(RaftMember::priority)
                                 .filter(priority -> priority > 0)
                                 .distinct()
                                 .count()
                         == 1) {
             // A forced step-down does not wait for a membership change, which may be unable to commit.
-            await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
+            await(raft.elections().transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
             return;
         }
         lockBeforeInitialSync(operation);
         try {
-            List<RaftMember> members = raft.members();
+            List<RaftMember> members = raft.membership().members();
             int most = members.stream()
                     .filter(member -> member.priority() > 0)
                     .filter(member -> successor.isEmpty() || successor.get().equals(member.id()))
@@ -377,9 +379,11 @@ final class RaftMembership {
                     .map(member -> member.withPriority(Math.min(member.priority(), most)))
                     .toList();
             if (!lowered.equals(members)) {
-                await(raft.setMembers(lowered), operation); // Not chained: Ratis completes this under its lock.
+                await(
+                        raft.membership().change(lowered),
+                        operation); // Not chained: Ratis completes this under its lock.
             }
-            await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
+            await(raft.elections().transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
         } finally {
             following.unlock();
         }

@@ -26,6 +26,7 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.patch.RatisInternals;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.DiskAdmission;
@@ -118,6 +119,9 @@ public final class ReplicaSet {
      * @throws FolderRefused if its data are those of another set
      */
     public static ReplicaSet open(Parts parts) {
+        if (parts.opening().waits()) {
+            RatisInternals.bind(); // Fails now, not when the second member is added.
+        }
         if (known(parts.views()).isEmpty()
                 && !parts.opening().waits()
                 && !MajorityLossRecovery.isUnderWay(parts.folder())) {
@@ -332,12 +336,12 @@ public final class ReplicaSet {
                     ? MemberState.RECOVERING
                     : MemberState.SECONDARY;
         }
-        if (raft().filter(raft -> raft.control().isBeingAdded()).isPresent()) {
+        if (raft().filter(raft -> raft.membership().isBeingAdded()).isPresent()) {
             return MemberState.STARTUP2; // It is replaying the log from before its addition.
         }
         // One that was removed is not sent the end of its membership: the log it has may say that it is in.
         boolean beingFilled = !hasEnded()
-                && raft().map(RaftGroup::members).orElse(List.of()).stream()
+                && raft().map(raft -> raft.membership().members()).orElse(List.of()).stream()
                         .anyMatch(member -> member.id().equals(parts.self()));
         return beingFilled ? MemberState.STARTUP2 : MemberState.REMOVED;
     }
@@ -357,13 +361,14 @@ public final class ReplicaSet {
             throw OPERATION_FAILED.because("already out of maintenance mode");
         }
         boolean is = maintained.addAndGet(out ? 1 : -1) > 0;
-        raft.setMaintenance(is);
+        raft.elections().setMaintenance(is);
         group.tell();
     }
 
     /** Whether it was removed and has no part in the set's log any more; adding it again gives it one. */
     public boolean hasEnded() {
-        return raft().map(raft -> raft.hasEnded() || raft.isLeaving()).orElse(false);
+        return raft().map(raft -> raft.hasEnded() || raft.membership().isLeaving())
+                .orElse(false);
     }
 
     /** How often this member was taken out of service and not back. */
@@ -390,8 +395,8 @@ public final class ReplicaSet {
         if (group.leadership().isPresent()) {
             return self().map(SetConfig.Member::host);
         }
-        Optional<UUID> leader = raft().filter(raft -> !raft.control().followsInterimLeader())
-                .flatMap(RaftGroup::leader)
+        Optional<UUID> leader = raft().filter(raft -> !raft.elections().followsInterimLeader())
+                .flatMap(raft -> raft.elections().leader())
                 .filter(id -> !id.equals(parts.self()));
         return leader.flatMap(id -> known().flatMap(known -> known.member(id)))
                 .filter(SetConfig.Member::isElectable)
@@ -415,7 +420,8 @@ public final class ReplicaSet {
 
     /** The latest term this member knows. */
     public long term() {
-        return raft().map(RaftGroup::term).orElseGet(() -> parts.views().term());
+        return raft().map(raft -> raft.elections().term())
+                .orElseGet(() -> parts.views().term());
     }
 
     /** Answers a call of another member of the same group. */
@@ -455,7 +461,7 @@ public final class ReplicaSet {
 
     /** Enters a group as a secondary, and keeps maintenance mode. */
     synchronized void joinGroup(RaftGroup raft) {
-        raft.setMaintenance(maintained.get() > 0);
+        raft.elections().setMaintenance(maintained.get() > 0);
         group.become(raft);
     }
 

@@ -29,7 +29,7 @@ public final class ReplicationProgress {
 
     /** Returns how many members a commit needs. A configured member does not count during its initial sync. */
     public int commitQuorum() {
-        return set.raft().map(raft -> raft.control().majority()).orElse(1);
+        return set.raft().map(raft -> raft.membership().majority()).orElse(1);
     }
 
     /** Returns whether enough members applied a cluster time before the timeout, where 0 means none. */

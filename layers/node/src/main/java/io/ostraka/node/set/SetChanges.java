@@ -107,7 +107,7 @@ public final class SetChanges {
 
     /** Whether this member began to make a set and died before it was configured: nobody else can be in that one. */
     private boolean hasBegun(Operation operation) {
-        boolean alone = set.raft().map(RaftGroup::members).orElse(List.of()).stream()
+        boolean alone = set.raft().map(raft -> raft.membership().members()).orElse(List.of()).stream()
                 .map(RaftMember::id)
                 .toList()
                 .equals(List.of(set.parts().self()));

@@ -82,7 +82,7 @@ public final class SupersededGroups {
                 .filter(raft ->
                         groups.contains(new BsonString(raft.incarnation().toString())))
                 .ifPresent(raft -> {
-                    raft.withhold(true);
+                    raft.elections().withhold(true);
                     if (stopping.compareAndSet(false, true)) {
                         Thread.ofPlatform().daemon().name("superseded").start(() -> {
                             try {

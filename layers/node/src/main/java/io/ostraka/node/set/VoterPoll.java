@@ -30,7 +30,8 @@ final class VoterPoll {
         LogPosition position = removedAt;
         return position != null
                 && set.raft()
-                        .filter(raft -> raft.hasEnded() || position.equals(raft.logEnd()))
+                        .filter(raft ->
+                                raft.hasEnded() || position.equals(raft.log().end()))
                         .isPresent();
     }
 
@@ -38,11 +39,11 @@ final class VoterPoll {
     void start(KnownSet known, RaftGroup raft) {
         if (raft.hasEnded()
                 || set.self()
-                        .filter(self -> !self.votes() || !raft.control().canWinElection())
+                        .filter(self -> !self.votes() || !raft.elections().canWin())
                         .isEmpty()) {
             return;
         }
-        LogPosition end = raft.logEnd();
+        LogPosition end = raft.log().end();
         if (polling.compareAndSet(false, true)) {
             Thread.startVirtualThread(() -> {
                 Operation operation = Operation.ofProcess(

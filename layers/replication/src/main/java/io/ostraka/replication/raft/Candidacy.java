@@ -16,15 +16,17 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Candidacy {
     private final Clock clock;
-    private final BooleanSupplier canLead;
+    private final BooleanSupplier acceptsEntries;
     private volatile long frozenUntil;
     private volatile boolean maintenance;
+    private volatile boolean withheld;
+    private volatile boolean duplicate;
     private volatile @Nullable TermIndex missedEntry;
     private volatile long primaryTerm = -1;
 
-    Candidacy(Clock clock, BooleanSupplier canLead) {
+    Candidacy(Clock clock, BooleanSupplier acceptsEntries) {
         this.clock = clock;
-        this.canLead = canLead;
+        this.acceptsEntries = acceptsEntries;
         frozenUntil = clock.nanos();
     }
 
@@ -36,13 +38,25 @@ final class Candidacy {
         maintenance = on;
     }
 
+    void withhold(boolean on) {
+        withheld = on;
+    }
+
+    void setDuplicate(boolean on) {
+        duplicate = on;
+    }
+
+    private boolean canLead() {
+        return !withheld && !duplicate && acceptsEntries.getAsBoolean();
+    }
+
     /** Whether a freeze, a step-down or maintenance mode forbids becoming primary. */
     boolean isFrozen() {
         return maintenance || frozenUntil - clock.nanos() > 0;
     }
 
     boolean isElectable() {
-        return !isFrozen() && canLead.getAsBoolean();
+        return !isFrozen() && canLead();
     }
 
     boolean mayBePrimary(RaftServer.Division division) {
@@ -71,6 +85,6 @@ final class Candidacy {
     }
 
     boolean mayRequestVotes(TermIndex lastEntry) {
-        return (!isFrozen() || lastEntry.equals(missedEntry)) && canLead.getAsBoolean();
+        return (!isFrozen() || lastEntry.equals(missedEntry)) && canLead();
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
+import io.ostraka.replication.raft.patch.CacheEviction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

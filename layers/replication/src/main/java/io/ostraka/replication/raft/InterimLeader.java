@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.LastEntry;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +61,7 @@ final class InterimLeader {
     /** Returns whether the member has started an election. It declines if it is frozen or has not caught up. */
     private boolean requestElection(RaftPeer member) {
         try {
-            TermIndex last = RatisInternals.lastEntry(division);
+            TermIndex last = LastEntry.of(division);
             return last != null
                     && division.getRaftServer()
                             .getServerRpc()

@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.memory.RestartingLoop;
+import io.ostraka.replication.raft.patch.TermFile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -93,6 +94,12 @@ final class LeaderMonitor implements AutoCloseable {
         return contact == null
                 || TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - contact.nanos())
                         >= context.election().millis();
+    }
+
+    /** Returns the election timeout under the latest configuration. */
+    long timeoutMillis() {
+        context.election().configure(configuredMillis.getAsLong());
+        return context.election().millis();
     }
 
     /** Stops waiting for the last leader. */

@@ -1,5 +1,7 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.ElectionTimer;
+import io.ostraka.replication.raft.patch.JointConfiguration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -85,7 +87,7 @@ final class MemberRpc implements RaftServerRpc {
         }
         long extended = backoff.millis(request);
         if (extended > 0) {
-            extendElection(server.getDivision(group), extended);
+            ElectionTimer.extendElection(server.getDivision(group), () -> raiseFirstElectionTimeout(extended));
         }
         if (!request.getPreVote()) {
             context.votes().note(request.getCandidateTerm(), server.getId().toString());
@@ -113,16 +115,6 @@ final class MemberRpc implements RaftServerRpc {
 
     void recordGranted(RequestVoteRequestProto request) {
         backoff.recordGranted(request);
-    }
-
-    /** Extends a candidate's next rounds. Only the timeout of Ratis's first election can change at run time. */
-    private void extendElection(RaftServer.Division division, long millis) {
-        synchronized (division) {
-            if (division.getInfo().isCandidate()) {
-                raiseFirstElectionTimeout(millis);
-                RatisInternals.useFirstElectionTimeout(division);
-            }
-        }
     }
 
     /** Whether this member is not frozen, and can connect to a majority as far as it knows. */

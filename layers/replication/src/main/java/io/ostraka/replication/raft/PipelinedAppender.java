@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.InitialSync;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -231,7 +232,7 @@ final class PipelinedAppender implements LogAppender {
      */
     @Override
     public FollowerInfo getFollower() {
-        finishInitialSync();
+        InitialSync.finishIfAdded(getServer(), getLeaderState(), follower);
         long grace = refused && context.election().isAdaptive()
                 ? 0
                 : context.election().leaderMillis(delay) - context.times().electionMin();
@@ -241,33 +242,9 @@ final class PipelinedAppender implements LogAppender {
         return follower;
     }
 
-    /**
-     * Ratis never ends the initial sync of a non-voter. Later additions would wait for that member, and a failed one would stop
-     * replication to it.
-     */
-    private void finishInitialSync() {
-        if (getLeaderState().isFollowerBootstrapping(follower)
-                && JointConfiguration.isMember(getServer(), follower.getId())) {
-            RatisInternals.markCaughtUp(follower);
-        }
-    }
-
-    /**
-     * Adds a new member that has acknowledged the whole log as of one round trip ago. Ratis waits for a fixed gap, which a
-     * distant member never reaches under steady writes.
-     */
+    /** Reports that the follower has acknowledged the whole log as of one round trip ago. */
     void reachedEndOfLog() throws IOException {
-        if (!getLeaderState().isFollowerBootstrapping(follower)) {
-            return;
-        }
-        synchronized (getServer()) { // Ratis's own lock
-            if (isRunning()
-                    && follower.hasAttemptedToInstallSnapshot()
-                    && follower.getMatchIndex() >= getServer().getRaftConf().getLogEntryIndex()) {
-                RatisInternals.markCaughtUp(follower);
-                RatisInternals.continueMembershipChange(getLeaderState());
-            }
-        }
+        InitialSync.addCaughtUp(this, follower);
     }
 
     /** Requests an append even without new entries, which compares the logs and carries the commit index. */

@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** The library failed where it must not: this member can take no part any more. */
 public final class RaftFailure extends RuntimeException {
@@ -10,7 +11,7 @@ public final class RaftFailure extends RuntimeException {
     static final String FILL_AGAIN =
             "Resync this member: start it with an empty data directory. See docs/operations/recovery.md.";
 
-    RaftFailure(String message, Throwable cause) {
+    RaftFailure(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

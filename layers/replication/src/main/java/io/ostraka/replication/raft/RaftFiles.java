@@ -4,6 +4,7 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replication.ReplicatedState;
+import io.ostraka.replication.raft.patch.TermFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ public final class RaftFiles {
         return term;
     }
 
-    /** A locked member stores no entries, votes or checkpoints. See {@link RaftGroup#isIdle} for those in progress. */
+    /** A locked member stores no entries, votes or checkpoints. See {@link MemberLog#isIdle} for those in progress. */
     public synchronized void setLocked(boolean on) {
         locked = on;
     }

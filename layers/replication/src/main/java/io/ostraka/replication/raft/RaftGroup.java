@@ -16,41 +16,37 @@ import io.ostraka.replication.ProposalQueue;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.ReplicationLimits;
+import io.ostraka.replication.raft.patch.CacheEviction;
+import io.ostraka.replication.raft.patch.RatisInternals;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A group of members on Raft, seen from one of them. */
+/**
+ * One member of a Raft group. This class assembles its parts, accepts proposals and closes it. {@link Membership},
+ * {@link Elections} and {@link MemberLog} have the other operations. Thread-safe.
+ */
+@NullMarked
 public final class RaftGroup implements ReplicaGroup {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
 
@@ -63,15 +59,15 @@ public final class RaftGroup implements ReplicaGroup {
     private static final long REMOVAL_NOTICE_NANOS = 10_000_000_000L;
 
     private static final long DISTANT_NANOS = 10_000_000;
-    private static final long REPLAY_LOOK_NANOS = 5_000_000;
+    private static final long REPLAY_POLL_NANOS = 5_000_000;
 
     /**
-     * What a member needs for its part.
+     * What a member needs to take part in a group.
      *
-     * @param name for threads and the log
-     * @param self this member's own id
-     * @param folder where the log and the checkpoints lie; this group's alone
-     * @param noOp makes the bytes of a leader's first entry, which the state takes as changing nothing
+     * @param name the replica set's name, for threads and log messages
+     * @param self this member's ID
+     * @param folder the directory of the log and the checkpoints, which no other group may use
+     * @param noOp creates a primary's first entry, which must not change the state
      * @param electionTimeoutMillis the configured timeout, or 0 for an adaptive one
      */
     public record Settings(
@@ -91,33 +87,22 @@ public final class RaftGroup implements ReplicaGroup {
     private final Settings settings;
     private final UUID incarnation;
     private final RaftGroupId groupId;
-    private final RaftPeerId peerId;
-
     private final ProposalQueue queue;
     private final Fates fates = new Fates();
-    private final Votes votes;
-
-    private final ExecutorService events;
-    private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean savingAsked = new AtomicBoolean();
+    private final GroupEvents events;
     private final Thread submitter;
-    private final BatchSubmitter batches;
-    private final RatisClient client;
     private final ElectionTimeout election;
     private final LeaderMonitor monitor;
     private final RaftRequestHandler requests;
     private final RaftServer server;
-    private final EntryApplier applier;
     private final RaftFiles files;
-    private final Candidacy candidacy;
-    private Leadership candidate;
-    private volatile Thread saver;
-    private volatile Leadership leadership;
-    private volatile boolean withheld;
-    private volatile boolean duplicate;
+    private final PrimaryRole primary;
+    private final Membership membership;
+    private final Elections elections;
+    private final MemberLog log;
     private volatile boolean closed;
     private volatile boolean removed;
-    private volatile Throwable failure;
+    private volatile @Nullable Throwable failure;
     private volatile long lastRunningNanos;
 
     private RaftGroup(Settings settings, UUID incarnation, Optional<List<RaftMember>> members, boolean reopened)
@@ -125,10 +110,10 @@ public final class RaftGroup implements ReplicaGroup {
         this.settings = settings;
         this.incarnation = incarnation;
         Files.createDirectories(settings.folder());
-        votes = new Votes(settings.folder(), incarnation);
+        Votes votes = new Votes(settings.folder(), incarnation);
         KeptConfiguration configuration = new KeptConfiguration(settings.folder(), incarnation);
         groupId = RaftGroupId.valueOf(incarnation);
-        peerId = RaftPeerId.valueOf(settings.self().toString());
+
         Path directory = settings.folder().resolve(incarnation.toString());
         if (reopened) {
             votes.check(directory, settings.state().highestApplied());
@@ -140,18 +125,15 @@ public final class RaftGroup implements ReplicaGroup {
 
         lastRunningNanos = settings.clock().nanos();
         queue = new ProposalQueue(settings.limits());
-        events = Executors.newSingleThreadExecutor(Thread.ofPlatform()
-                .daemon()
-                .name("raft-events-" + settings.name())
-                .factory());
+        events = new GroupEvents(settings.name());
         Parameters parameters = new Parameters();
         LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory, settings.state());
         files = new RaftFiles(directory, settings.state(), retention, settings.clock());
-        applier = new EntryApplier(
+        EntryApplier applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
-        candidacy = new Candidacy(settings.clock(), () -> !withheld && !duplicate && files.acceptsEntries());
+        Candidacy candidacy = new Candidacy(settings.clock(), files::acceptsEntries);
         RaftContext context = new RaftContext(
                 settings.transport(),
                 settings.times(),
@@ -163,11 +145,11 @@ public final class RaftGroup implements ReplicaGroup {
                 retention,
                 incoming,
                 files,
-                new CheckpointRenewal(this::startCheckpoint, retention, settings.clock()));
+                new CheckpointRenewal(() -> log().startCheckpoint(), retention, settings.clock()));
         parameters.put(MemberRpcType.CONTEXT, context, RaftContext.class);
         RaftProperties properties = RaftConfig.properties(settings.folder(), settings.times(), settings.log());
         RaftServer.Builder builder = RaftServer.newBuilder()
-                .setServerId(peerId)
+                .setServerId(RaftPeerId.valueOf(settings.self().toString()))
                 .setStateMachineRegistry(_ -> {
                     RaftConfig.setStepDownWait(properties, settings.times());
                     return applier;
@@ -180,17 +162,21 @@ public final class RaftGroup implements ReplicaGroup {
         first.ifPresent(all -> builder.setGroup(org.apache.ratis.protocol.RaftGroup.valueOf(
                 groupId, all.stream().map(RaftMember::peer).toList())));
         server = builder.build();
-        client = new RatisClient(server, groupId);
+        RatisClient client = new RatisClient(server, groupId);
         monitor = new LeaderMonitor(
-                settings.name(), server, context, settings.electionTimeoutMillis(), () -> onEvents(this::tell));
+                settings.name(), server, context, settings.electionTimeoutMillis(), events::notifyWatchers);
         requests = new RaftRequestHandler(server, context, monitor);
-        batches = new BatchSubmitter(
+        BatchSubmitter batches = new BatchSubmitter(
                 client,
                 queue,
                 fates,
                 new SendWindow(IN_FLIGHT, election::roundTripNanos, settings.clock()),
                 settings.ids().random(),
                 this::refusal);
+        primary = new PrimaryRole(settings, context, batches, events);
+        membership = new Membership(this::division, client, election, requests);
+        elections = new Elections(this::division, client, candidacy, monitor, requests);
+        log = new MemberLog(settings, this::division, client, applier, files, events);
         submitter = Thread.ofPlatform()
                 .daemon()
                 .name("propose-" + settings.name())
@@ -202,12 +188,7 @@ public final class RaftGroup implements ReplicaGroup {
         return members.size() == 1 && members.getFirst().id().equals(settings.self());
     }
 
-    /**
-     * Makes a new group.
-     *
-     * @param incarnation the new group's own
-     * @param members the first ones; none for a member that a leader will add
-     */
+    /** Creates a group with its first members, or with none on a member that a leader will add. */
     public static RaftGroup create(Settings settings, UUID incarnation, List<RaftMember> members) {
         return open(settings, incarnation, Optional.of(members), false);
     }
@@ -226,13 +207,14 @@ public final class RaftGroup implements ReplicaGroup {
         LogRecovery.allowResync(directory, formerGroup);
     }
 
-    /** Opens a group this member has part in already. */
+    /** Opens a group of which this member already has the files. */
     public static RaftGroup reopen(Settings settings, UUID incarnation) {
         return open(settings, incarnation, Optional.empty(), true);
     }
 
     private static RaftGroup open(
             Settings settings, UUID incarnation, Optional<List<RaftMember>> members, boolean reopened) {
+        RatisInternals.bind();
         RaftGroup group = null;
         try {
             group = new RaftGroup(settings, incarnation, members, reopened);
@@ -252,23 +234,19 @@ public final class RaftGroup implements ReplicaGroup {
         }
     }
 
-    /**
-     * Waits until what this member knew to be decided when it stopped is applied. A killed one may have written its state
-     * long before: it would show less than it has shown already.
-     */
+    /** Waits until the entries that were committed before the restart are applied, so that reads never go back. */
     private void awaitReplay() {
-        long known = division().getRaftLog().getLastCommittedIndex();
+        long known = log.commitIndex();
         boolean interrupted = false;
-        while (applier.getLastAppliedTermIndex().getIndex() < known && !hasEnded() && !interrupted) {
-            LockSupport.parkNanos(REPLAY_LOOK_NANOS);
+        while (log.appliedIndex() < known && !hasEnded() && !interrupted) {
+            LockSupport.parkNanos(REPLAY_POLL_NANOS);
             interrupted = Thread.currentThread().isInterrupted();
         }
     }
 
     /**
-     * What a state that had no such log takes as its place before the first start of a new group
-     * ({@link ReplicatedState#moveTo}). Above what Ratis takes an empty log to have decided, so that a new member is sent the
-     * state and not told that it has it.
+     * Returns the position to which an existing state {@linkplain ReplicatedState#moveTo moves} before its first group starts.
+     * It is above the commit index of an empty log, so that Ratis sends new members a checkpoint.
      */
     public static LogPosition firstPosition(UUID incarnation) {
         return new LogPosition(incarnation, 0, FIRST_INDEX);
@@ -280,7 +258,7 @@ public final class RaftGroup implements ReplicaGroup {
 
     @Override
     public Optional<Leadership> leadership() {
-        return Optional.ofNullable(leadership);
+        return primary.current();
     }
 
     @Override
@@ -303,8 +281,8 @@ public final class RaftGroup implements ReplicaGroup {
             return refused(
                     TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for replication. Retry later."));
         }
-        synchronized (this) {
-            if (closed || under.isOver() || leadership != under) {
+        synchronized (primary) {
+            if (closed || under.isOver() || !primary.current().equals(Optional.of(under))) {
                 return refused(refusal());
             }
             queue.add(pending);
@@ -324,8 +302,7 @@ public final class RaftGroup implements ReplicaGroup {
 
     @Override
     public void watch(Runnable changed) {
-        watchers.add(changed);
-        onEvents(changed);
+        events.watch(changed);
     }
 
     @Override
@@ -363,21 +340,21 @@ public final class RaftGroup implements ReplicaGroup {
         }
     }
 
-    /** Follows what Ratis tells. */
+    /** Reacts to Ratis's notifications. */
     private final class Observer implements EntryApplier.Events {
         @Override
         public void ready() {
-            onEvents(RaftGroup.this::begin);
+            events.execute(() -> primary.begin(division()));
         }
 
         @Override
         public void notLeader() {
-            endLeadership();
+            primary.end();
         }
 
         @Override
         public void changed() {
-            onEvents(RaftGroup.this::tell);
+            events.notifyWatchers();
         }
 
         @Override
@@ -396,38 +373,17 @@ public final class RaftGroup implements ReplicaGroup {
             boolean due = bytes >= settings.log().checkpointBytes()
                     || entries >= settings.log().checkpointEntries();
             if (due) {
-                startCheckpoint();
+                log.startCheckpoint();
             }
         }
-    }
-
-    private synchronized void startCheckpoint() {
-        if (!closed && savingAsked.compareAndSet(false, true)) {
-            saver = Thread.ofPlatform()
-                    .daemon()
-                    .name("checkpoint-" + settings.name())
-                    .start(this::saveInBackground);
-        }
-    }
-
-    private void saveInBackground() {
-        try {
-            settings.state().prepareSave();
-        } catch (RuntimeException e) {
-            // If storage has failed, the checkpoint fails too and stops the member.
-            LOG.debug("Cannot prepare a checkpoint", e);
-        }
-        onEvents(() -> {
-            CompletableFuture<Void> unused = save().whenComplete((_, _) -> savingAsked.set(false));
-        });
     }
 
     private void fail(Throwable cause) {
         if (!closed && failure == null) {
             failure = cause;
-            withheld = true;
-            endLeadership();
-            onEvents(this::tell);
+            elections.withhold(true);
+            primary.end();
+            events.notifyWatchers();
         }
     }
 
@@ -442,99 +398,6 @@ public final class RaftGroup implements ReplicaGroup {
         return Optional.ofNullable(failure);
     }
 
-    private void onEvents(Runnable action) {
-        if (!closed) {
-            events.execute(() -> {
-                try {
-                    action.run();
-                } catch (RuntimeException failed) {
-                    LogEvent.log(
-                            LOG.atWarn(),
-                            20_000_031,
-                            "Handling an event of replica set {replicaSet} failed",
-                            settings.name(),
-                            failed);
-                }
-            });
-        }
-    }
-
-    private void tell() {
-        watchers.forEach(Runnable::run);
-    }
-
-    /** Leads once an entry of its own is applied: then everything before it is, too. */
-    private void begin() {
-        if (!candidacy.mayBePrimary(division())) {
-            leadAsInterim(division());
-            return;
-        }
-        Leadership next = new Leadership(incarnation, info().getCurrentTerm());
-        candidacy.recordPrimary(next.term());
-        try {
-            votes.note(next.term(), peerId.toString()); // a member that is the only one asks nobody for a vote
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            candidate = next;
-        }
-        CompletableFuture<Fate> applied = new CompletableFuture<>();
-        CompletableFuture<Void> unused = applied.thenAccept(fate -> {
-            if (fate instanceof Fate.Applied) {
-                synchronized (this) {
-                    if (candidate != next) {
-                        return;
-                    }
-                    candidate = null;
-                    leadership = next;
-                }
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_030,
-                        "Became primary of {replicaSet} in term {term}",
-                        settings.name(),
-                        next.term());
-                onEvents(this::tell);
-            }
-        });
-        batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)), 0);
-    }
-
-    private void leadAsInterim(RaftServer.Division division) {
-        InterimLeader interim = new InterimLeader(division, election, settings.times());
-        Thread.startVirtualThread(() -> {
-            interim.handOver(() -> candidacy.mayBePrimary(division));
-            onEvents(() -> {
-                if (interim.isLeader()) {
-                    begin();
-                }
-            });
-        });
-    }
-
-    private void endLeadership() {
-        Leadership over;
-        synchronized (this) {
-            candidate = null;
-            over = leadership;
-            leadership = null;
-        }
-        if (over != null) {
-            over.end();
-            LogEvent.log(
-                    LOG.atInfo(),
-                    20_000_029,
-                    "Stepped down as primary of {replicaSet} after term {term}",
-                    settings.name(),
-                    over.term());
-            onEvents(this::tell);
-        }
-    }
-
     RaftServer.Division division() {
         try {
             return server.getDivision(groupId);
@@ -543,112 +406,10 @@ public final class RaftGroup implements ReplicaGroup {
         }
     }
 
-    private DivisionInfo info() {
-        return division().getInfo();
-    }
-
-    /** Who leads, as far as this member knows. */
-    public Optional<UUID> leader() {
-        return Optional.ofNullable(info().getLeaderId()).map(RaftMember::idOf);
-    }
-
-    /** Returns the election timeout in effect. On the primary, it is the longest of the secondaries'. */
-    public long electionTimeoutMillis() {
-        election.configure(settings.electionTimeoutMillis().getAsLong());
-        return election.millis();
-    }
-
-    /** Returns the position of the last entry in the log, committed or not. */
-    public LogPosition logEnd() {
-        TermIndex last = Optional.ofNullable(division().getRaftLog().getLastEntryTermIndex())
-                .filter(end ->
-                        end.getIndex() >= applier.getLastAppliedTermIndex().getIndex())
-                .orElseGet(applier::getLastAppliedTermIndex);
-        return new LogPosition(incarnation, Math.max(0, last.getTerm()), Math.max(0, last.getIndex()));
-    }
-
-    /** The latest term this member knows. */
-    public long term() {
-        return info().getCurrentTerm();
-    }
-
-    /** The members, as this one knows them. */
-    public List<RaftMember> members() {
-        List<RaftMember> members = new ArrayList<>();
-        var configuration = division().getRaftConf();
-        for (RaftPeer peer : configuration.getAllPeers(RaftPeerRole.FOLLOWER)) {
-            members.add(new RaftMember(RaftMember.idOf(peer.getId()), peer.getAddress(), peer.getPriority(), true));
-        }
-        for (RaftPeer peer : configuration.getAllPeers(RaftPeerRole.LISTENER)) {
-            members.add(new RaftMember(RaftMember.idOf(peer.getId()), peer.getAddress(), peer.getPriority(), false));
-        }
-        return members;
-    }
-
-    /**
-     * Whether this member has the configuration that made it one. Until then it may be unable to stand for election, though the
-     * others count it: the change is decided when a majority without it has it.
-     */
-    public boolean isSettled() {
-        var configuration = division().getRaftConf();
-        boolean votes = configuration.getPeer(peerId) != null;
-        boolean listens = configuration.getPeer(peerId, RaftPeerRole.LISTENER) != null;
-        return info().getLifeCycleState() == LifeCycle.State.RUNNING
-                && configuration.getPreviousPeers().isEmpty()
-                && (votes || listens);
-    }
-
-    /** Whether this member takes no part any more until it is opened again: Ratis closes a failed member, and some removed ones. */
+    /** Whether this member has stopped until it is reopened: Ratis closes a failed member, and some removed ones. */
     public boolean hasEnded() {
-        LifeCycle.State state = info().getLifeCycleState();
+        LifeCycle.State state = division().getInfo().getLifeCycleState();
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
-    }
-
-    /** Whether this member's removal is in its log. A voter still votes, in case the removal was interrupted. */
-    public boolean isLeaving() {
-        return JointConfiguration.isLeaving(division());
-    }
-
-    public RaftControl control() {
-        return new RaftControl(division(), election, requests, candidacy, monitor);
-    }
-
-    /**
-     * Has the members replaced; one voter more or less at a time. Done when the new configuration is decided; new members
-     * have caught up then. Fails if this member does not lead.
-     */
-    public CompletableFuture<Void> setMembers(List<RaftMember> members) {
-        return client.setMembers(division().getRaftConf(), members);
-    }
-
-    /** Hands the leadership to another member that is caught up; to any, if none is named. */
-    public CompletableFuture<Void> transfer(Optional<UUID> to, long timeoutMillis) {
-        return client.transferLeadership(to, timeoutMillis);
-    }
-
-    /** Keeps this member from becoming primary for a time. 0 ends the freeze. */
-    public void freeze(long millis) {
-        candidacy.freeze(millis);
-    }
-
-    /** Freezes this member while it is in maintenance mode. */
-    public void setMaintenance(boolean on) {
-        candidacy.setMaintenance(on);
-    }
-
-    /** Has this member not ask for votes until it is told otherwise. */
-    public void withhold(boolean is) {
-        withheld = is;
-    }
-
-    /** Whether this member currently declines to become primary. */
-    public boolean isFrozen() {
-        return !candidacy.isElectable();
-    }
-
-    /** A duplicate, whose original is running too, does not stand for election. */
-    public void setDuplicate(boolean is) {
-        duplicate = is;
     }
 
     /** Returns the metrics of Ratis, and the election timeout. */
@@ -656,48 +417,28 @@ public final class RaftGroup implements ReplicaGroup {
         return RaftMetrics.of(division()).append("electionTimeoutMillis", new BsonInt64(election.millis()));
     }
 
+    public Membership membership() {
+        return membership;
+    }
+
+    public Elections elections() {
+        return elections;
+    }
+
+    public MemberLog log() {
+        return log;
+    }
+
     public RaftFiles files() {
         return files;
     }
 
-    /** Returns the files that the committed log and the checkpoint have lost. Adjacent segments count as one. */
-    public List<Path> missingFiles() throws IOException {
-        if (closed) {
-            return List.of();
-        }
-        List<Path> missing = new ArrayList<>(files.missingSegments(division().getRaftLog()));
-        SnapshotInfo checkpoint = applier.getLatestSnapshot();
-        if (checkpoint != null) {
-            missing.addAll(Checkpoints.missingFiles(checkpoint));
-        }
-        return applier.isIdle() && Objects.equals(checkpoint, applier.getLatestSnapshot()) ? missing : List.of();
-    }
-
-    /** Whether the log is on disk, all committed entries are applied, and no request or checkpoint is changing files. */
-    public boolean isIdle() {
-        var log = division().getRaftLog();
-        return !files.hasWriters()
-                && applier.isIdle()
-                && log.getFlushIndex() >= log.getNextIndex() - 1
-                && applier.getLastAppliedTermIndex().getIndex() >= log.getLastCommittedIndex();
-    }
-
-    /** Whether {@link #save} would do nothing, because no entry was applied since the last checkpoint. */
-    public boolean isCheckpointCurrent() {
-        return applier.isCheckpointCurrent();
-    }
-
-    /** Saves this member's state now, and cuts its log behind it. */
-    public CompletableFuture<Void> save() {
-        return client.takeCheckpoint(settings.times().request() * 100);
-    }
-
-    /** Whether what {@link #answer} gave says that nothing went wrong. */
+    /** Whether a reply of {@link #answer} is free of errors. */
     public static boolean isAnswer(byte[] answer) {
         return RaftMessages.isOk(answer);
     }
 
-    /** Answers a call of another member. Never throws: what went wrong is in the answer. */
+    /** Handles another member's request. Never throws: the reply carries any error. */
     public byte[] answer(byte[] request) {
         return requests.handle(request);
     }
@@ -710,7 +451,8 @@ public final class RaftGroup implements ReplicaGroup {
             }
             closed = true;
         }
-        endLeadership();
+        events.close();
+        primary.end();
         queue.end();
         monitor.close();
         requests.stopInstalling();
@@ -726,9 +468,8 @@ public final class RaftGroup implements ReplicaGroup {
                     failed);
         }
         join(submitter);
-        Optional.ofNullable(saver).ifPresent(RaftGroup::join);
+        log.awaitCheckpoint();
         fates.unknown("this member is shutting down");
-        events.shutdown();
     }
 
     /** Waits for a thread even if interrupted. */

@@ -1,5 +1,10 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.DemotionGuard;
+import io.ostraka.replication.raft.patch.ElectionTimer;
+import io.ostraka.replication.raft.patch.JointConfiguration;
+import io.ostraka.replication.raft.patch.LastEntry;
+import io.ostraka.replication.raft.patch.OutdatedVoter;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
@@ -146,7 +151,7 @@ final class RaftRequestHandler {
     /** Starts an election as if the leader had handed over. Ratis ignores this once the term of the last entry has ended. */
     void replaceInterimLeader(RaftServer.Division division) throws IOException {
         RaftPeerId interim = division.getInfo().getLeaderId();
-        var last = RatisInternals.lastEntry(division);
+        var last = LastEntry.of(division);
         if (interim != null
                 && last != null
                 && leader.isInterim(division)
@@ -164,7 +169,8 @@ final class RaftRequestHandler {
         var division = division(request.getServerRequest());
         if (leader.hasTimedOut()) {
             JointConfiguration.activateNewVoter(division);
-            Optional<RequestVoteReplyProto> granted = OutdatedVoter.vote(division, request);
+            Optional<RequestVoteReplyProto> granted =
+                    OutdatedVoter.vote(division, request, RaftMessages.replyTo(request.getServerRequest()));
             if (granted.isPresent()) {
                 return granted.get();
             }
@@ -223,18 +229,9 @@ final class RaftRequestHandler {
         }
         synchronized (logOrder) {
             if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-                prepareForPromotion(division);
+                ElectionTimer.prepareForPromotion(division);
             }
             return protocol.appendEntriesAsync(request);
-        }
-    }
-
-    /** Stops a non-voter's unused timer. To promote it, Ratis would wait for that thread while holding a lock that it needs. */
-    private static void prepareForPromotion(RaftServer.Division division) throws IOException {
-        synchronized (division) {
-            if (division.getInfo().isListener()) {
-                RatisInternals.stopElectionTimer(division);
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.LastEntry;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -31,7 +32,7 @@ final class UnelectableVoter {
             }
         }
         TermIndex last = TermIndex.valueOf(request.getCandidateLastEntry());
-        TermIndex own = RatisInternals.lastEntry(division);
+        TermIndex own = LastEntry.of(division);
         if (candidate > 0 && own != null && own.compareTo(last) > 0) {
             candidacy.recordMissed(own);
         }

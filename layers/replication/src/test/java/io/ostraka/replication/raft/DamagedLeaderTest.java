@@ -39,7 +39,10 @@ class DamagedLeaderTest extends RaftFixture {
     private void assertNewMemberCatchesUp() throws Exception {
         Node added = new Node(2);
         added.create(List.of());
-        leader.group.setMembers(List.of(leader.member(), added.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group
+                .membership()
+                .change(List.of(leader.member(), added.member()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(leader, "last");
         until(() -> added.state.texts().equals(leader.state.texts()));
     }
@@ -49,10 +52,10 @@ class DamagedLeaderTest extends RaftFixture {
     void aCheckpointReplacesAnUnreadableSegment(String damage) throws Exception {
         start(24); // More than Ratis caches.
         Path segment = leader.group.files().closedSegments().get(1);
-        assertThat(leader.group.missingFiles()).isEmpty();
+        assertThat(leader.group.log().missingFiles()).isEmpty();
         if (damage.equals("deleted")) {
             Files.delete(segment);
-            assertThat(leader.group.missingFiles()).containsExactly(segment);
+            assertThat(leader.group.log().missingFiles()).containsExactly(segment);
         } else {
             byte[] bytes = Files.readAllBytes(segment);
             bytes[bytes.length / 2] ^= 1;
@@ -72,7 +75,7 @@ class DamagedLeaderTest extends RaftFixture {
     void aSecondCheckpointFollowsIfTheLogAfterTheFirstIsUnreadable() throws Exception {
         kept = 0;
         start(6);
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         for (int i = 0; i < 24; i++) {
             write(leader, "x".repeat(1 << 20));
         }
@@ -87,17 +90,17 @@ class DamagedLeaderTest extends RaftFixture {
     void anIncompleteCheckpointIsReplaced(String lost) throws Exception {
         kept = 0;
         start(6);
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(leader, "after");
-        until(leader.group::isIdle);
+        until(leader.group.log()::isIdle);
         Path table = leader.group.files().checkpointFiles().getFirst();
         Directories.delete(lost.equals("directory") ? table.getParent().getParent() : table);
         if (lost.endsWith("restart")) {
             restart();
         }
-        assertThat(leader.group.missingFiles()).contains(table);
+        assertThat(leader.group.log().missingFiles()).contains(table);
         assertNewMemberCatchesUp();
-        assertThat(leader.group.missingFiles()).isEmpty();
+        assertThat(leader.group.log().missingFiles()).isEmpty();
     }
 
     @ParameterizedTest
@@ -105,9 +108,9 @@ class DamagedLeaderTest extends RaftFixture {
     void aDamagedCheckpointIsReplacedEvenDuringItsTransfer(String damage) throws Exception {
         kept = 0;
         start(6);
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(leader, "after");
-        until(leader.group::isIdle);
+        until(leader.group.log()::isIdle);
         List<Path> files = leader.group.files().checkpointFiles();
         if (damage.equals("unreadable table")) {
             Files.delete(files.getFirst());

@@ -30,8 +30,8 @@ class InterruptedReconfigurationTest extends RaftFixture {
         var before = List.of(leader.member(), all.get(1).member(), all.get(2).member(), nonVoter(last));
         last.create(promoted ? before : List.of());
         if (promoted) {
-            leader.group.setMembers(before).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            until(last.group::isSettled);
+            leader.group.membership().change(before).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            until(last.group.membership()::isSettled);
         }
         interrupt(leader, all.stream().map(Node::member).toList());
         if (restarted) {
@@ -57,7 +57,10 @@ class InterruptedReconfigurationTest extends RaftFixture {
         }
         leader.reopen();
         leader(List.of(leader));
-        leader.group.setMembers(List.of(leader.member(), second.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group
+                .membership()
+                .change(List.of(leader.member(), second.member()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     @ParameterizedTest
@@ -67,13 +70,14 @@ class InterruptedReconfigurationTest extends RaftFixture {
         Node leader = start(all);
         Node last = all.getLast();
         leader.group
-                .setMembers(all.stream()
+                .membership()
+                .change(all.stream()
                         .map(node -> node == last ? nonVoter(node) : node.member())
                         .toList())
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        until(last.group::isSettled);
+        until(last.group.membership()::isSettled);
         interrupt(leader, all.stream().map(Node::member).toList());
-        nodes.values().forEach(node -> node.group.withhold(true));
+        nodes.values().forEach(node -> node.group.elections().withhold(true));
         electionTimeout = 1;
         leader.reopen();
         leader(List.of(leader));
@@ -95,16 +99,17 @@ class InterruptedReconfigurationTest extends RaftFixture {
         for (int size = 2; size <= voters.size(); size++) {
             voters.get(size - 1).create(List.of());
             leader.group
-                    .setMembers(voters.stream().limit(size).map(Node::member).toList())
+                    .membership()
+                    .change(voters.stream().limit(size).map(Node::member).toList())
                     .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         }
-        until(() -> voters.stream().allMatch(node -> node.group.isSettled()));
+        until(() -> voters.stream().allMatch(node -> node.group.membership().isSettled()));
         return leader;
     }
 
     /** Delivers the joint configuration to all members, drops their replies, and stops the leader. */
     private void interrupt(Node leader, List<RaftMember> members) throws Exception {
-        long end = leader.group.logEnd().index();
+        long end = leader.group.log().end().index();
         intercept = (member, request) -> {
             if (request[0] == RaftMessages.APPEND && isJoint(leader)) {
                 var append = AppendEntriesRequestProto.parseFrom(RaftMessages.body(request));
@@ -115,10 +120,11 @@ class InterruptedReconfigurationTest extends RaftFixture {
             }
             return request;
         };
-        var _ = leader.group.setMembers(members);
+        var _ = leader.group.membership().change(members);
         until(() -> nodes.values().stream()
-                .allMatch(node ->
-                        isJoint(node) && node.group.logEnd().equals(leader.group.logEnd()) && node.group.isIdle()));
+                .allMatch(node -> isJoint(node)
+                        && node.group.log().end().equals(leader.group.log().end())
+                        && node.group.log().isIdle()));
         leader.stop();
         intercept = (_, request) -> request;
     }

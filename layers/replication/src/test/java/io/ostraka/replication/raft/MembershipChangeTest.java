@@ -42,7 +42,7 @@ class MembershipChangeTest extends RaftFixture {
     void aStoppedNonVoterDoesNotBlockAnAddition() throws Exception {
         addNonVoter();
         second.stop();
-        until(() -> leader.group.control().silence().get(second.id) > 2 * times.electionMax());
+        until(() -> leader.group.membership().silence().get(second.id) > 2 * times.electionMax());
         for (int i = 0; i < 40; i++) {
             write(leader, "missed");
         }
@@ -53,8 +53,8 @@ class MembershipChangeTest extends RaftFixture {
     void aNonVoterKeepsReplicatingAfterAnotherMembersInitialSyncFails() throws Exception {
         addNonVoter();
         third.stop();
-        var _ = leader.group.setMembers(List.of(leader.member(), nonVoter(), third.member()));
-        until(() -> leader.group.control().interruptInitialSync());
+        var _ = leader.group.membership().change(List.of(leader.member(), nonVoter(), third.member()));
+        until(() -> leader.group.membership().interruptInitialSync());
         write(leader, "after");
         until(() -> second.state.texts().size() == 1);
     }
@@ -71,11 +71,11 @@ class MembershipChangeTest extends RaftFixture {
             }
             return request;
         };
-        var added = leader.group.setMembers(List.of(leader.member(), third.member()));
+        var added = leader.group.membership().change(List.of(leader.member(), third.member()));
         try {
             long sent = sentNanos.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             until(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sent)
-                    > leader.group.control().silence().get(third.id) + 500);
+                    > leader.group.membership().silence().get(third.id) + 500);
         } finally {
             arrived.complete(true);
         }
@@ -90,7 +90,7 @@ class MembershipChangeTest extends RaftFixture {
         second.reopen();
         setMembers(leader.member(), nonVoter());
         setMembers(leader.member(), second.member());
-        until(second.group::isSettled);
+        until(second.group.membership()::isSettled);
     }
 
     @Test
@@ -102,7 +102,7 @@ class MembershipChangeTest extends RaftFixture {
         third.stop();
         setMembers(leader.member(), second.member());
 
-        leader.group.control().setConfiguredMembers(List.of(leader.id, second.id, third.id));
+        leader.group.membership().setConfiguredMembers(List.of(leader.id, second.id, third.id));
         CompletableFuture<byte[]> vote = new CompletableFuture<>();
         intercept = (member, request) -> {
             if (member.equals(leader.id) && request[0] == RaftMessages.VOTE) {
@@ -123,8 +123,8 @@ class MembershipChangeTest extends RaftFixture {
         addNonVoter();
         setMembers(leader.member(), nonVoter(), third.member());
         third.stop(); // Keeps the change from ending before the non-voter receives it.
-        var _ = leader.group.setMembers(List.of(leader.member(), third.member()));
-        until(second.group::isLeaving);
+        var _ = leader.group.membership().change(List.of(leader.member(), third.member()));
+        until(second.group.membership()::isLeaving);
     }
 
     @Test
@@ -142,14 +142,14 @@ class MembershipChangeTest extends RaftFixture {
         setMembers(leader.member(), second.member(), third.member());
         var info = third.group.division().getInfo();
         until(() -> info.getLifeCycleState() == LifeCycle.State.RUNNING);
-        second.group.withhold(true);
+        second.group.elections().withhold(true);
         leader.stop();
         intercept = (_, request) -> request;
         electionTimeout = 1;
         until(() -> third.group.hasEnded()
                 || info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
                         > 2 * times.electionMax());
-        second.group.withhold(false);
+        second.group.elections().withhold(false);
         write(leader(List.of(second, third)), "after");
     }
 
@@ -158,14 +158,15 @@ class MembershipChangeTest extends RaftFixture {
         addVoter();
         setMembers(leader.member(), second.member(), third.member());
         assertThatThrownBy(() -> setMembers(leader.member())).hasMessageContaining("more than one voter");
-        assertThat(leader.group.members()).hasSize(3);
+        assertThat(leader.group.membership().members()).hasSize(3);
     }
 
     @Test
     void aFormerLeaderKeepsItsServerMetrics() throws Exception {
         addVoter();
-        until(second.group::isSettled);
+        until(second.group.membership()::isSettled);
         leader.group
+                .elections()
                 .transfer(Optional.of(second.id), TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS))
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertThat(leader.group.metrics().getDocument("counts")).containsKey("server_clientWriteRequest");
@@ -186,7 +187,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     private void setMembers(RaftMember... members) throws Exception {
-        leader.group.setMembers(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.membership().change(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -201,7 +202,7 @@ class MembershipChangeTest extends RaftFixture {
             return request;
         };
         addVoter();
-        assertThat(leader.group.members()).hasSize(2);
+        assertThat(leader.group.membership().members()).hasSize(2);
     }
 
     /** Commits more entries than Ratis lets a new member lack. */

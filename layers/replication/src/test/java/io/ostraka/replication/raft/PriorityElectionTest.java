@@ -24,16 +24,19 @@ class PriorityElectionTest extends RaftFixture {
         second = all.get((all.indexOf(first) + 1) % 3);
         third = all.get((all.indexOf(first) + 2) % 3);
         first.group
-                .setMembers(
-                        List.of(first.member().withPriority(3), second.member().withPriority(2), third.member()))
+                .membership()
+                .change(List.of(first.member().withPriority(3), second.member().withPriority(2), third.member()))
                 .get();
-        until(() -> all.stream().allMatch(node -> node.group.logEnd().equals(first.group.logEnd())));
+        until(() -> all.stream()
+                .allMatch(
+                        node -> node.group.log().end().equals(first.group.log().end())));
     }
 
     @Test
     void aLeaderWithPriorityZeroHandsOverToALaggingMember() throws Exception {
         first.group
-                .setMembers(List.of(
+                .membership()
+                .change(List.of(
                         first.member().withPriority(3),
                         second.member().withPriority(2),
                         third.member().withPriority(0)))
@@ -54,27 +57,28 @@ class PriorityElectionTest extends RaftFixture {
     @Test
     void aFrozenMemberReplacesAnInterimLeaderThatCannotHandOver() throws Exception {
         giveOnlyFirstAPriority();
-        second.group.freeze(600_000);
+        second.group.elections().freeze(600_000);
         restartFirstWithoutALinkTo(stopFirstAndAwaitInterimLeader());
     }
 
     private void giveOnlyFirstAPriority() throws Exception {
         first.group
-                .setMembers(List.of(
+                .membership()
+                .change(List.of(
                         first.member(),
                         second.member().withPriority(0),
                         third.member().withPriority(0)))
                 .get();
         write(first, "before");
-        until(() -> second.group.logEnd().equals(first.group.logEnd())
-                && third.group.logEnd().equals(first.group.logEnd()));
+        until(() -> second.group.log().end().equals(first.group.log().end())
+                && third.group.log().end().equals(first.group.log().end()));
     }
 
     private Node stopFirstAndAwaitInterimLeader() throws Exception {
         first.stop();
-        until(() -> second.group.control().isInterimLeader()
-                || third.group.control().isInterimLeader());
-        return second.group.control().isInterimLeader() ? second : third;
+        until(() -> second.group.elections().isInterimLeader()
+                || third.group.elections().isInterimLeader());
+        return second.group.elections().isInterimLeader() ? second : third;
     }
 
     private void restartFirstWithoutALinkTo(Node interim) throws Exception {
@@ -86,14 +90,14 @@ class PriorityElectionTest extends RaftFixture {
 
     @Test
     void aFrozenMemberVotesForALowerPriority() throws Exception {
-        second.group.freeze(600_000);
+        second.group.elections().freeze(600_000);
         first.stop();
         write(leader(List.of(third)), "after");
     }
 
     @Test
     void aLaggingMemberCatchesUpFromAFrozenOne() throws Exception {
-        second.group.freeze(600_000);
+        second.group.elections().freeze(600_000);
         AtomicBoolean wasPrimary = new AtomicBoolean();
         second.group.watch(() -> second.group.leadership().ifPresent(_ -> wasPrimary.set(true)));
         failLeaderWhileThirdLags();
@@ -104,7 +108,7 @@ class PriorityElectionTest extends RaftFixture {
 
     @Test
     void anInterimLeaderBecomesPrimaryAfterItsMaintenance() throws Exception {
-        second.group.setMaintenance(true);
+        second.group.elections().setMaintenance(true);
         AtomicBoolean handingOver = new AtomicBoolean();
         intercept = (_, request) -> {
             if (request[0] == RaftMessages.ELECT) {
@@ -116,10 +120,10 @@ class PriorityElectionTest extends RaftFixture {
         failLeaderWhileThirdLags();
         until(handingOver::get);
         assertThat(second.group.leadership()).isEmpty();
-        until(() -> third.group.control().followsInterimLeader());
-        second.group.setMaintenance(false);
+        until(() -> third.group.elections().followsInterimLeader());
+        second.group.elections().setMaintenance(false);
         write(leader(List.of(second)), "after");
-        until(() -> !third.group.control().followsInterimLeader());
+        until(() -> !third.group.elections().followsInterimLeader());
     }
 
     private void failLeaderWhileThirdLags() throws Exception {

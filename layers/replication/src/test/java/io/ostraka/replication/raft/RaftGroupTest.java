@@ -88,9 +88,10 @@ class RaftGroupTest extends RaftFixture {
         // At most 40 requests a second are retried, so this passes each of Ratis's own timeouts.
         until(() -> lost.get() > 130);
         assertThat(term.isOver()).isFalse();
-        assertThat(all).allMatch(node -> node.group.term() == term.term());
+        assertThat(all).allMatch(node -> node.group.elections().term() == term.term());
         electionTimeout = 1;
-        until(() -> term.isOver() && all.stream().anyMatch(node -> node.group.term() > term.term()));
+        until(() -> term.isOver()
+                && all.stream().anyMatch(node -> node.group.elections().term() > term.term()));
     }
 
     @Test
@@ -210,17 +211,22 @@ class RaftGroupTest extends RaftFixture {
         }
         Node second = new Node(2);
         second.create(List.of());
-        first.group.setMembers(List.of(first.member(), second.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        first.group
+                .membership()
+                .change(List.of(first.member(), second.member()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         Node third = new Node(3);
         third.create(List.of());
         first.group
-                .setMembers(List.of(first.member(), second.member(), third.member()))
+                .membership()
+                .change(List.of(first.member(), second.member(), third.member()))
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(first, "last");
         until(() -> third.state.texts().size() == 101);
         assertThat(third.state.texts()).isEqualTo(first.state.texts());
-        assertThat(third.group.members()).hasSize(3);
+        assertThat(third.group.membership().members()).hasSize(3);
         first.group
+                .elections()
                 .transfer(Optional.of(third.id), 5000)
                 .handle((_, _) -> null)
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -239,7 +245,10 @@ class RaftGroupTest extends RaftFixture {
         write(leader(List.of(first)), "first of the new log");
         Node second = new Node(2);
         second.create(List.of());
-        first.group.setMembers(List.of(first.member(), second.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        first.group
+                .membership()
+                .change(List.of(first.member(), second.member()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         until(() -> second.state.texts().equals(List.of("of old", "first of the new log")));
     }
 
@@ -272,7 +281,7 @@ class RaftGroupTest extends RaftFixture {
         Path oldest = leader.group.files().closedSegments().getFirst();
         leader.group.files().setDiskLow(true);
         assertThat(leader.group.files().excessSegments()).contains(oldest);
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         until(() -> !Files.exists(oldest));
 
         restarted.reopen();
@@ -293,10 +302,10 @@ class RaftGroupTest extends RaftFixture {
         for (int i = 0; i < 10; i++) {
             write(leader, "x".repeat(1 << 20));
         }
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(leader, "last");
         until(() -> other.state.texts().size() == 11);
-        other.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        other.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         Set<String> transfers = ConcurrentHashMap.newKeySet();
         intercept = (_, request) -> {
             if (request[0] == RaftMessages.SNAPSHOT) {
@@ -326,7 +335,7 @@ class RaftGroupTest extends RaftFixture {
         write(leader, "first");
         followers.forEach(node -> node.state.setFullWhile(extraBytes -> extraBytes > 0));
         var _ = leader.group.propose(leadership(leader), new byte[9 << 20]);
-        until(() -> followers.stream().allMatch(node -> node.group.isFrozen()));
+        until(() -> followers.stream().allMatch(node -> node.group.elections().isFrozen()));
         leader.stop();
 
         write(leader(followers), "last");
@@ -395,7 +404,7 @@ class RaftGroupTest extends RaftFixture {
                 assertThat(fate.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(Fate.Applied.class);
             }
         }
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         away.reopen();
         until(() -> {
             all.forEach(node -> assertThat(node.group.failure()).isEmpty());
@@ -514,7 +523,7 @@ class RaftGroupTest extends RaftFixture {
         for (int i = 0; i < 12; i++) {
             write(only, i + "x".repeat(1 << 20)); // several files of the log
         }
-        only.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        only.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         until(() -> !isThere(only, "log_0-"));
         Path conf = file(only, "raft-meta.conf");
         byte[] whole = Files.readAllBytes(conf);
@@ -524,7 +533,7 @@ class RaftGroupTest extends RaftFixture {
             only.stop();
             Files.write(conf, damaged);
             only.reopen();
-            assertThat(only.group.members()).isEqualTo(List.of(only.member()));
+            assertThat(only.group.membership().members()).isEqualTo(List.of(only.member()));
             write(leader(List.of(only)), "more");
         }
         only.stop();
@@ -544,11 +553,14 @@ class RaftGroupTest extends RaftFixture {
         byte[] theirs = Files.readAllBytes(file(first, "raft-meta.conf"));
         Node second = new Node(2);
         second.create(List.of());
-        first.group.setMembers(List.of(first.member(), second.member())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        first.group
+                .membership()
+                .change(List.of(first.member(), second.member()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         for (int i = 0; i < 12; i++) {
             write(first, i + "x".repeat(1 << 20));
         }
-        first.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        first.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         until(() -> !isThere(first, "log_0-"));
         second.stop();
         for (boolean both : List.of(true, false)) {
@@ -560,7 +572,7 @@ class RaftGroupTest extends RaftFixture {
                 Files.delete(file(first, "ostraka.configuration")); // Earlier releases do not write it.
             }
             first.reopen();
-            assertThat(first.group.members()).hasSize(2);
+            assertThat(first.group.membership().members()).hasSize(2);
         }
     }
 
@@ -578,7 +590,7 @@ class RaftGroupTest extends RaftFixture {
         until(() -> full.state.applied().equals(old.state.applied()));
         String before = Files.readString(meta);
         Path obstacle = Files.createDirectory(meta.resolveSibling("raft-meta.new"));
-        full.group.freeze(600_000);
+        full.group.elections().freeze(600_000);
         old.stop();
         old.reopen();
         Node next = leader(all);
@@ -598,7 +610,7 @@ class RaftGroupTest extends RaftFixture {
         }
         Node old = leader(all);
         write(old, "one");
-        all.get(1 - all.indexOf(old)).group.freeze(600_000);
+        all.get(1 - all.indexOf(old)).group.elections().freeze(600_000);
         old.stop();
         Path obstacle = Files.createDirectory(file(old, "raft-meta").resolveSibling("raft-meta.new"));
         old.reopen();

@@ -19,7 +19,6 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -44,8 +43,8 @@ class RaftRacesTest extends RaftFixture {
                 "SegmentedRaftLogWorker.runWorker",
                 (member, _, _) -> slow.id.toString().equals(String.valueOf(member)) && released.join());
         slow.create(List.of());
-        var added = leader.group.setMembers(List.of(leader.member(), slow.member()));
-        until(() -> slow.group.logEnd().index() > 0);
+        var added = leader.group.membership().change(List.of(leader.member(), slow.member()));
+        until(() -> slow.group.log().end().index() > 0);
         slow.stop();
         released.complete(true);
         until(() -> !slow.group.files().hasWriters());
@@ -59,7 +58,7 @@ class RaftRacesTest extends RaftFixture {
         Node leader = new Node(1);
         leader.create(List.of(leader.member()));
         write(leader(List.of(leader)), "saved");
-        leader.group.save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         write(leader, "x".repeat(2 << 20));
         leader.stop();
         leader.reopen();
@@ -67,7 +66,7 @@ class RaftRacesTest extends RaftFixture {
     }
 
     private static void setMembers(Node leader, RaftMember... members) throws Exception {
-        leader.group.setMembers(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.membership().change(List.of(members)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -84,12 +83,12 @@ class RaftRacesTest extends RaftFixture {
         added.create(List.of());
         setMembers(leader, leader.member(), added.member());
         var _ = added.group.answer(chunk.join());
-        assertThat(added.group.members()).as("in the chunk's term").hasSize(2);
+        assertThat(added.group.membership().members()).as("in the chunk's term").hasSize(2);
         leader.stop();
         leader.reopen();
         leader(List.of(leader, added));
         var _ = added.group.answer(chunk.join());
-        assertThat(added.group.members()).as("in a later term").hasSize(2);
+        assertThat(added.group.membership().members()).as("in a later term").hasSize(2);
     }
 
     @Test
@@ -100,7 +99,7 @@ class RaftRacesTest extends RaftFixture {
         Set<Integer> sizes = ConcurrentHashMap.newKeySet();
         intercept = (_, request) -> {
             if (request[0] == RaftMessages.APPEND && request.length > 10_000) {
-                sizes.add(added.group.members().size());
+                sizes.add(added.group.membership().members().size());
             }
             return request;
         };
@@ -138,7 +137,7 @@ class RaftRacesTest extends RaftFixture {
         };
         try {
             all.forEach(node -> node.create(all.stream().map(Node::member).toList()));
-            var properties = ((RaftServer) RaftControl.read(all.getFirst().group, "server")).getProperties();
+            var properties = all.getFirst().group.division().getRaftServer().getProperties();
             until(() ->
                     RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties).toLong(TimeUnit.MILLISECONDS)
                             == times.electionMin());
@@ -157,7 +156,7 @@ class RaftRacesTest extends RaftFixture {
         leader.create(List.of(leader.member()));
         promoted.create(List.of(leader.member(), nonVoter));
         setMembers(leader(List.of(leader)), leader.member(), nonVoter);
-        until(promoted.group::isSettled);
+        until(promoted.group.membership()::isSettled);
         List<Thread> timers = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches(promoted.id + ".*FollowerState"))
                 .toList();
@@ -213,7 +212,7 @@ class RaftRacesTest extends RaftFixture {
         added.create(List.of());
         setMembers(leader, leader.member(), absent.member(), others.getLast().member(), added.member());
         setMembers(leader, leader.member(), absent.member(), added.member());
-        until(added.group::isSettled);
+        until(added.group.membership()::isSettled);
         others.getLast().stop();
         leader.stop();
         absent.reopen();
@@ -236,7 +235,7 @@ class RaftRacesTest extends RaftFixture {
         until(() -> absent.state.texts().size() == 1);
         absent.stop();
         setMembers(leader, leader.member(), second.member(), absent.member());
-        until(second.group::isSettled);
+        until(second.group.membership()::isSettled);
         leader.stop();
         electionTimeout = 1;
         absent.reopen();
@@ -249,8 +248,8 @@ class RaftRacesTest extends RaftFixture {
         Node leader = leader(all);
         List<Node> others = all.stream().filter(node -> node != leader).toList();
         Node voter = others.getFirst();
-        leader.group.withhold(true);
-        others.getLast().group.withhold(true);
+        leader.group.elections().withhold(true);
+        others.getLast().group.elections().withhold(true);
         CompletableFuture<Boolean> healed = new CompletableFuture<>();
         AtomicBoolean campaigning = new AtomicBoolean();
         intercept = (member, request) -> {
@@ -258,7 +257,7 @@ class RaftRacesTest extends RaftFixture {
             healed.join();
             return request;
         };
-        until(() -> campaigning.get() && voter.group.leader().isEmpty());
+        until(() -> campaigning.get() && voter.group.elections().leader().isEmpty());
         var header = RaftRpcRequestProto.newBuilder()
                 .setReplyId(voter.member().peer().getId().toByteString())
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(INCARNATION)));
@@ -282,7 +281,7 @@ class RaftRacesTest extends RaftFixture {
                         .build());
         // Ratis accepts the append, and stores its entry only when the voter's own election has ended.
         var appended = CompletableFuture.supplyAsync(() -> voter.group.answer(append), Thread::startVirtualThread);
-        until(() -> appended.isDone() || voter.group.leader().isPresent());
+        until(() -> appended.isDone() || voter.group.elections().leader().isPresent());
         var voted = RequestVoteReplyProto.parseFrom(RaftMessages.checked(voter.group.answer(vote)));
         healed.complete(true);
         assertThat(AppendEntriesReplyProto.parseFrom(RaftMessages.checked(appended.join()))

@@ -56,7 +56,7 @@ class DamagedPrimaryTest {
             assertThat(ReplicaSets.data(healthy.client()).find()).hasSize(1);
             ReplicaSet set = healthy.process().member().set();
             set.changes().followAgain(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
-            assertThat(set.raft().orElseThrow().members())
+            assertThat(set.raft().orElseThrow().membership().members())
                     .extracting(RaftMember::priority)
                     .containsOnly(0, 500);
         }

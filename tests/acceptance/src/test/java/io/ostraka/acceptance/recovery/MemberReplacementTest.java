@@ -90,8 +90,8 @@ class MemberReplacementTest {
         Node emptied = members.restart(nodes.get(1));
         awaitCopy(primary, emptied);
         var group = primary.process().member().set().raft().orElseThrow();
-        Awaiting.await(() -> group.isSettled()
-                && group.members().stream()
+        Awaiting.await(() -> group.membership().isSettled()
+                && group.membership().members().stream()
                         .noneMatch(member -> member.id()
                                 .equals(nodes.get(1).process().member().stamp().memberId())));
 
@@ -251,7 +251,7 @@ class MemberReplacementTest {
                         .set()
                         .raft()
                         .orElseThrow()
-                        .control()
+                        .elections()
                         .isInterimLeader())
                 .toList()));
         return leaders.getFirst();
@@ -260,7 +260,8 @@ class MemberReplacementTest {
     private static void awaitReplacedPrimary(Node node) {
         ReplicaSets.awaitPrimary(node.client());
         var group = node.process().member().set().raft().orElseThrow();
-        Awaiting.await(() -> group.isSettled() && group.members().size() == 3);
+        Awaiting.await(() ->
+                group.membership().isSettled() && group.membership().members().size() == 3);
     }
 
     @Test
@@ -273,7 +274,7 @@ class MemberReplacementTest {
         data(nodes.getFirst().client()).insertMany(documents(100, 110, 10));
         awaitCopy(nodes.getFirst(), damaged);
         var group = damaged.process().member().set().raft().orElseThrow();
-        group.save().join();
+        group.log().save().join();
         damaged.close();
         LocalMembers.copy(older.resolve("db"), damaged.directory().resolve("db"));
         for (Path file : group.files().checkpointFiles()) {
@@ -375,7 +376,7 @@ class MemberReplacementTest {
         assertThat(survivors).allSatisfy(node -> {
             var member = node.process().member();
             assertThat(member.set().maintained()).isEqualTo(member.isLeader() ? 0 : 1);
-            assertThat(member.set().raft().orElseThrow().isFrozen()).isEqualTo(!member.isLeader());
+            assertThat(member.set().raft().orElseThrow().elections().isFrozen()).isEqualTo(!member.isLeader());
         });
     }
 

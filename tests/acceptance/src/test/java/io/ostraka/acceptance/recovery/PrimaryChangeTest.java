@@ -113,7 +113,7 @@ class PrimaryChangeTest {
     }
 
     private static void awaitSyncing(Node primary, Node added) {
-        Awaiting.await(() -> raft(primary).control().silence().containsKey(id(added)));
+        Awaiting.await(() -> raft(primary).membership().silence().containsKey(id(added)));
     }
 
     @Test
@@ -159,7 +159,7 @@ class PrimaryChangeTest {
         setSecondPriority(primary, 1);
         raft(nodes.get(1)).files().setLocked(true);
         data(primary.client()).insertOne(new Document("n", 0));
-        var handover = raft(primary).transfer(Optional.of(id(nodes.get(1))), 2000);
+        var handover = raft(primary).elections().transfer(Optional.of(id(nodes.get(1))), 2000);
         int updates = 0;
         for (; !handover.isDone(); updates++) {
             primary.client()
@@ -200,7 +200,7 @@ class PrimaryChangeTest {
         data(primary.client()).insertOne(new Document());
 
         raft(added).files().setLocked(false);
-        Awaiting.await(() -> raft(primary).members().stream().anyMatch(member -> !member.votes()));
+        Awaiting.await(() -> raft(primary).membership().members().stream().anyMatch(member -> !member.votes()));
         data(primary.client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
     }
 

@@ -35,7 +35,7 @@ class PriorityTakeoverTest {
                     ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
             config.getList("members", Document.class).getLast().put("priority", 5);
             primary.admin().run(new Document("replSetReconfig", config));
-            assertThat(set(primary).raft().orElseThrow().members())
+            assertThat(set(primary).raft().orElseThrow().membership().members())
                     .extracting(RaftMember::priority)
                     .containsOnly(0, 1000);
 

@@ -11,7 +11,6 @@ import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
-import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftTimes;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public final class ReplicaSetStatus {
                 .append(
                         "electionTimeoutMillis",
                         new BsonInt64(set.raft()
-                                .map(RaftGroup::electionTimeoutMillis)
+                                .map(raft -> raft.elections().timeoutMillis())
                                 .orElse(Math.max(RaftTimes.DEFAULT.electionMin(), config.electionTimeoutMillis()))))
                 .append("majorityVoteCount", new BsonInt32(config.majority()))
                 .append("writeMajorityCount", new BsonInt32(config.majority()))

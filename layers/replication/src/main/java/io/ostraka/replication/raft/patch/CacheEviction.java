@@ -1,12 +1,8 @@
-package io.ostraka.replication.raft;
+package io.ostraka.replication.raft.patch;
 
-import io.ostraka.core.Allowed;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,22 +12,17 @@ import org.slf4j.LoggerFactory;
  * waiting for that lock. Ratis has no public way to stop that thread first.
  */
 @NullMarked
-final class CacheEviction {
+public final class CacheEviction {
     private static final Logger LOG = LoggerFactory.getLogger(CacheEviction.class);
 
     private CacheEviction() {}
 
     /** Stops the thread. Call it before closing the server. */
-    @Allowed("reads a private field of Ratis")
-    static void stop(RaftServer server, RaftGroupId group) {
+    public static void stop(RaftServer server, RaftGroupId group) {
         try {
-            Field eviction = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
-            eviction.setAccessible(true);
-            ((AwaitToRun) eviction.get(server.getDivision(group).getRaftLog())).close();
+            RatisInternals.cacheEviction(server.getDivision(group).getRaftLog()).close();
         } catch (IOException | RuntimeException e) {
             LOG.debug("The Raft log is not open", e);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("This version of Ratis evicts its cache in another way", e);
         }
     }
 }

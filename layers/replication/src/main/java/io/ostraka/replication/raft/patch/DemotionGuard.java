@@ -1,5 +1,6 @@
-package io.ostraka.replication.raft;
+package io.ostraka.replication.raft.patch;
 
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -12,25 +13,25 @@ import org.jspecify.annotations.Nullable;
  * election timeout, even if it remains a member or an interrupted addition or removal needs its vote. Thread-safe.
  */
 @NullMarked
-final class DemotionGuard {
+public final class DemotionGuard {
 
     /** The count of running requests that this class has incremented. The timer expires only at zero. */
     private volatile @Nullable AtomicInteger suspended;
 
     /** Whether a member has no vote in the newest configuration. */
-    static boolean isNonVoter(RaftServer.Division division, RaftPeerId member) {
+    public static boolean isNonVoter(RaftServer.Division division, RaftPeerId member) {
         return division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
                 .anyMatch(peer -> peer.getId().equals(member));
     }
 
     /** Call this after each request that may have changed the configuration or replaced the timer. */
-    void update(RaftServer.Division division) {
+    public void update(RaftServer.Division division) throws IOException {
         if (suspended == null && !isDemoted(division)) {
             return;
         }
         synchronized (division) { // Ratis checks the timer under this lock.
             AtomicInteger previous = suspended;
-            AtomicInteger next = isDemoted(division) ? RaftControl.runningRequests(division) : null;
+            AtomicInteger next = isDemoted(division) ? RatisInternals.runningRequests(division) : null;
             if (next != null) {
                 next.incrementAndGet();
             }

@@ -1,4 +1,4 @@
-package io.ostraka.replication.raft;
+package io.ostraka.replication.raft.patch;
 
 import io.ostraka.core.file.Durable;
 import java.io.IOException;
@@ -14,18 +14,18 @@ import org.jspecify.annotations.NullMarked;
  * an empty one, and does not retry although it has entered the term. Thread-safe.
  */
 @NullMarked
-final class TermFile implements RaftStorageMetadataFile {
+public final class TermFile implements RaftStorageMetadataFile {
     private final Path file;
     private RaftStorageMetadata latest = RaftStorageMetadata.getDefault();
     private boolean unsaved;
     private volatile boolean failed;
 
-    TermFile(Path group) {
+    public TermFile(Path group) {
         file = group.resolve("current").resolve("raft-meta");
     }
 
     /** Takes over from Ratis's writer, before the member starts. */
-    synchronized void install(RaftStorage storage) throws IOException {
+    public synchronized void install(RaftStorage storage) throws IOException {
         latest = storage.getMetadataFile().getMetadata();
         RatisInternals.useMetadataFile(storage, this);
     }
@@ -48,12 +48,12 @@ final class TermFile implements RaftStorageMetadataFile {
     }
 
     /** Whether a write has failed since the last {@link #resumeElections}. */
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return failed;
     }
 
     /** Restarts the election timer once the term is stored. In Ratis, a candidate whose write fails never requests votes again. */
-    void resumeElections(RaftServer.Division division) throws IOException {
+    public void resumeElections(RaftServer.Division division) throws IOException {
         synchronized (division) { // Ratis's own lock
             if (division.getInfo().isCandidate()) {
                 flush();
@@ -64,7 +64,7 @@ final class TermFile implements RaftStorageMetadataFile {
     }
 
     /** Retries a failed write. The term must be durable before the member stores data of that term. */
-    synchronized void flush() throws IOException {
+    public synchronized void flush() throws IOException {
         if (unsaved) {
             Durable.replace(file, "term=" + latest.getTerm() + "\nvotedFor=" + latest.getVotedFor() + "\n");
             unsaved = false;

@@ -1,4 +1,4 @@
-package io.ostraka.replication.raft;
+package io.ostraka.replication.raft.patch;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Lets elections succeed during a membership change, when the configuration has both the old and the new members. */
 @NullMarked
-final class JointConfiguration {
+public final class JointConfiguration {
     private JointConfiguration() {}
 
     /** Whether a member votes in the newest configuration. */
@@ -25,7 +25,7 @@ final class JointConfiguration {
     }
 
     /** Whether this member is only in the old configuration. A removed one stays so, because it is not sent the end of the change. */
-    static boolean isLeaving(RaftServer.Division division) {
+    public static boolean isLeaving(RaftServer.Division division) {
         var configuration = division.getRaftConf();
         RaftPeerId self = division.getId();
         return configuration.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null
@@ -34,7 +34,7 @@ final class JointConfiguration {
     }
 
     /** Lets a new voter stand for election, since it may have the longest log. Ratis would wait for a leader to finish the change. */
-    static void activateNewVoter(RaftServer.Division division) throws IOException {
+    public static void activateNewVoter(RaftServer.Division division) throws IOException {
         synchronized (division) { // Ratis's own lock
             if (!division.getRaftConf().getPreviousPeers().isEmpty() && isVoter(division, division.getId())) {
                 RatisInternals.startAsFollower(division);
@@ -47,7 +47,7 @@ final class JointConfiguration {
      * before that if a member is both a voter and a non-voter. This is safe because a change adds or removes at most one voter,
      * so any old majority overlaps any new one.
      */
-    static void leaveAsCandidate(RaftServer.Division division, boolean preVote) throws IOException {
+    public static void leaveAsCandidate(RaftServer.Division division, boolean preVote) throws IOException {
         if (division.getRaftConf().getPreviousPeers().isEmpty()) {
             return;
         }

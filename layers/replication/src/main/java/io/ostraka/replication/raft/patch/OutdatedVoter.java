@@ -1,7 +1,8 @@
-package io.ostraka.replication.raft;
+package io.ostraka.replication.raft.patch;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -17,11 +18,12 @@ import org.jspecify.annotations.NullMarked;
  * without a leader.
  */
 @NullMarked
-final class OutdatedVoter {
+public final class OutdatedVoter {
     private OutdatedVoter() {}
 
     /** Returns a granted vote, or empty to leave the decision to Ratis. */
-    static Optional<RequestVoteReplyProto> vote(RaftServer.Division division, RequestVoteRequestProto request)
+    public static Optional<RequestVoteReplyProto> vote(
+            RaftServer.Division division, RequestVoteRequestProto request, RaftRpcReplyProto.Builder header)
             throws IOException {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         synchronized (division) { // Ratis's own lock
@@ -36,7 +38,7 @@ final class OutdatedVoter {
                 return Optional.empty();
             }
             // If the candidate's log is behind, it is the candidate that has missed a reconfiguration.
-            TermIndex last = RatisInternals.lastEntry(division);
+            TermIndex last = LastEntry.of(division);
             if (last == null || last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0) {
                 return Optional.empty();
             }
@@ -44,8 +46,7 @@ final class OutdatedVoter {
                 return Optional.empty();
             }
             return Optional.of(RequestVoteReplyProto.newBuilder()
-                    .setServerReply(
-                            RaftMessages.replyTo(request.getServerRequest()).setSuccess(true))
+                    .setServerReply(header.setSuccess(true))
                     .setTerm(info.getCurrentTerm())
                     .setLastEntry(last.toProto())
                     .build());
