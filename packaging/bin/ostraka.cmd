@@ -6,7 +6,25 @@ set "JAVA=java"
 if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
 if defined OSTRAKA_JAVA_HOME set "JAVA=%OSTRAKA_JAVA_HOME%\bin\java"
 if not defined OSTRAKA_JVM_OPTIONS set OSTRAKA_JVM_OPTIONS="@%ROOT%\conf\jvm.options"
-if defined OSTRAKA_MEMORY set OSTRAKA_JVM_OPTIONS=%OSTRAKA_JVM_OPTIONS% -XX:MaxRAM=%OSTRAKA_MEMORY%
+if not defined OSTRAKA_MEMORY goto run
+set "AMOUNT=%OSTRAKA_MEMORY:~0,-1%"
+set "UNIT=%OSTRAKA_MEMORY:~-1%"
+rem Arithmetic has 32 bits, so a number of bytes loses its last three digits first.
+set "KILO=%OSTRAKA_MEMORY:~0,-3%"
+set /a "MEGABYTES=KILO/1048"
+if /i "%UNIT%"=="k" set /a "MEGABYTES=AMOUNT/1024"
+if /i "%UNIT%"=="m" set /a "MEGABYTES=AMOUNT"
+if /i "%UNIT%"=="g" set /a "MEGABYTES=AMOUNT*1024"
+if /i "%UNIT%"=="t" set /a "MEGABYTES=AMOUNT*1048576"
+if %MEGABYTES% LSS 320 (
+  echo ostraka: OSTRAKA_MEMORY must be a size such as 4g or 1500m. Use at least 1g. 1>&2
+  exit /b 1
+)
+rem Two fifths, up to the 31 GB that compressed pointers allow. An -Xmx in the JVM options overrides it.
+set /a "HEAP=MEGABYTES*2/5"
+if %HEAP% GTR 31744 set "HEAP=31744"
+set OSTRAKA_JVM_OPTIONS=-Xmx%HEAP%m -Dostraka.memoryMegabytes=%MEGABYTES% %OSTRAKA_JVM_OPTIONS%
+:run
 set "PROGRAM="
 if /i "%~n0"=="mongod" set "PROGRAM=mongod"
 if /i "%~n0"=="mongos" set "PROGRAM=mongos"

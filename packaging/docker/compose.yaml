@@ -57,7 +57,9 @@ services:
   router:
     <<: *server
     hostname: router
-    volumes: ["keys:/keys:ro", ".:/setup:ro"]
+    volumes: ["keys:/keys:ro", ".:/setup:ro", "router:/data/db"]
+    # /tmp is in memory.
+    environment: {OSTRAKA_SPILL_DIR: /data/db}
     ports: ["127.0.0.1:27017:27017"]
     command: mongos --config /setup/server.conf --configdb config/config:27017
   router-setup:
@@ -68,4 +70,4 @@ services:
       shard0-setup: {condition: service_completed_successfully}
       shard1-setup: {condition: service_completed_successfully}
 
-volumes: {keys: {}, config: {}, shard0: {}, shard1: {}}
+volumes: {keys: {}, config: {}, shard0: {}, shard1: {}, router: {}}

@@ -154,7 +154,7 @@ final class ServerCommand {
     private static AutoCloseable start(ProcessSettings process, ServerSettings settings) {
         try {
             return settings.role() == ServerSettings.Role.ROUTER
-                    ? RouterProcess.start(process, settings.configdb().orElseThrow())
+                    ? RouterProcess.start(process, settings.configdb().orElseThrow(), spillDirectory())
                     : new WithResources(process, settings);
         } catch (StartRefused refused) {
             if (refused.isPortInUse()) {
@@ -311,6 +311,12 @@ final class ServerCommand {
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_038, "The pid file {path} cannot be deleted", path);
         }
+    }
+
+    private static Optional<Path> spillDirectory() {
+        return Optional.ofNullable(System.getenv(RouterProcess.SPILL_VARIABLE))
+                .filter(name -> !name.isEmpty())
+                .map(Path::of);
     }
 
     private static HttpEndpoint startHttp(HttpOptions options, SecuritySettings security, AutoCloseable server) {

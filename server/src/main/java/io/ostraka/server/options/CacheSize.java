@@ -11,15 +11,33 @@ public final class CacheSize {
     private static final String FRACTION = "wiredTigerCacheSizePct";
     private static final long MIN_BYTES = 32 << 20;
 
+    /** The launchers set this property from {@code OSTRAKA_MEMORY}. */
+    private static final String MEMORY_PROPERTY = "ostraka.memoryMegabytes";
+
+    /** The default heap stops growing a little above this size, so that it keeps compressed pointers. */
+    private static final long CAPPED_HEAP_BYTES = 28L << 30;
+
     private CacheSize() {}
 
-    /**
-     * The default follows the heap limit, which the JVM derives from the machine, the container or {@code -XX:MaxRAM}. It
-     * allows for the caches filling only four fifths of it.
-     */
+    /** Returns the default size for this process. */
     public static long standard() {
-        long heap = Runtime.getRuntime().maxMemory();
-        return Math.max(MIN_BYTES, Math.min(heap / 4 * 3, (physicalBytes() - heap) / 2) / 4 * 5);
+        return standard(
+                physicalBytes(),
+                Long.getLong(MEMORY_PROPERTY, 0) << 20,
+                Runtime.getRuntime().maxMemory());
+    }
+
+    /**
+     * Gives the caches what the heap leaves of 70% of the process's memory, or half of what a larger heap leaves. They
+     * fill only four fifths of the result.
+     *
+     * @param assignedBytes the process's share of the machine. If it is 0, a heap below the default of 40% implies one.
+     */
+    static long standard(long machineBytes, long assignedBytes, long heapBytes) {
+        long implied = heapBytes < CAPPED_HEAP_BYTES ? heapBytes / 2 * 5 : machineBytes;
+        long memory = Math.min(machineBytes, assignedBytes > 0 ? assignedBytes : implied);
+        long filled = Math.max(memory / 10 * 7 - heapBytes, (memory - heapBytes) / 2);
+        return Math.max(MIN_BYTES, filled / 4 * 5);
     }
 
     static long of(Given given) {

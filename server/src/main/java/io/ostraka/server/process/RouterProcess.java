@@ -1,5 +1,7 @@
 package io.ostraka.server.process;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
@@ -8,11 +10,15 @@ import java.util.SplittableRandom;
 
 /** A {@code mongos}. */
 public final class RouterProcess implements AutoCloseable {
+    /** The environment variable that names the directory to which a {@code mongos} spills. */
+    public static final String SPILL_VARIABLE = "OSTRAKA_SPILL_DIR";
+
     private final Ports ports;
-    private final RouterSpill spill = new RouterSpill();
+    private final RouterSpill spill;
     private final Router router;
 
-    private RouterProcess(ProcessSettings settings, String configdb) {
+    private RouterProcess(ProcessSettings settings, String configdb, RouterSpill spill) {
+        this.spill = spill;
         ProcessAccess access = new ProcessAccess(settings);
         ports = new Ports(settings);
         try {
@@ -51,7 +57,18 @@ public final class RouterProcess implements AutoCloseable {
      * @throws StartRefused if a port cannot be listened on
      */
     public static RouterProcess start(ProcessSettings settings, String configdb) {
-        return new RouterProcess(settings, configdb);
+        return start(settings, configdb, Optional.empty());
+    }
+
+    /** Starts a router that spills to the given directory, or else to a temporary one. */
+    public static RouterProcess start(ProcessSettings settings, String configdb, Optional<Path> spillDirectory) {
+        RouterSpill spill = spillDirectory.map(RouterSpill::in).orElseGet(RouterSpill::temporary);
+        try {
+            return new RouterProcess(settings, configdb, spill);
+        } catch (RuntimeException e) {
+            spill.close();
+            throw e;
+        }
     }
 
     /** {@code host:port}, as others reach it. */

@@ -2,7 +2,9 @@ package io.ostraka.server.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,21 @@ class CacheSizeTest {
         assertThat(size("--wiredTigerCacheSizePct", "0.5"))
                 .isEqualTo(size("--wiredTigerCacheSizePct", "50"))
                 .isGreaterThan(size("--wiredTigerCacheSizePct", "10"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, 0, 4, 3",
+        "200, 0, 30, 110",
+        "200, 10, 4, 3",
+        "200, 100, 31, 39",
+        "200, 0, 4, 3",
+        "10, 0, 8, 1",
+        "10, 20, 8, 1"
+    })
+    void theCachesGetWhatTheHeapLeaves(long machine, long assigned, long heap, long filledGigabytes) {
+        assertThat(CacheSize.standard(machine << 30, assigned << 30, heap << 30) / 5 * 4)
+                .isCloseTo(filledGigabytes << 30, within(100L));
     }
 
     @ParameterizedTest

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import java.io.File;
@@ -73,6 +75,26 @@ class ServerProcessTest {
                     .isThrownBy(() -> new ClusterHandle(process, 1, 1))
                     .withMessageContaining("NoSuchOption");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4g, -Xmx1638m",
+        "1500M, -Dostraka.memoryMegabytes=1500",
+        "4294967296, -Xmx1638m",
+        "1t, -Xmx31744m",
+        "4GB, OSTRAKA_MEMORY must be a size",
+        "100m, is too small"
+    })
+    void theLauncherComputesTheHeapFromOstrakaMemory(String memory, String expected) throws IOException {
+        Path java = home.resolve("runtime/bin/java");
+        Files.delete(java);
+        Files.createSymbolicLink(java, Path.of("/bin/echo"));
+        ProcessBuilder launcher = new ProcessBuilder(home.resolve("bin/ostraka").toString()).redirectErrorStream(true);
+        launcher.environment().put("OSTRAKA_MEMORY", memory);
+        assertThat(launcher.start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains(expected);
     }
 
     @Test
