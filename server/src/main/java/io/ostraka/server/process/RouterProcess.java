@@ -1,11 +1,11 @@
 package io.ostraka.server.process;
 
-import java.nio.file.Path;
-import java.util.Optional;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** A {@code mongos}. */

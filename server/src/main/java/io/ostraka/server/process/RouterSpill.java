@@ -46,8 +46,9 @@ final class RouterSpill implements SpillSpace, AutoCloseable {
                     FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (lock.tryLock() == null) {
                 lock.close();
-                throw new StartRefused("The spill directory " + parent
-                        + " is in use by another router. Give each router its own " + RouterProcess.SPILL_VARIABLE + ".");
+                throw new StartRefused(
+                        "The spill directory " + parent + " is in use by another router. Give each router its own "
+                                + RouterProcess.SPILL_VARIABLE + ".");
             }
             return new RouterSpill(Opened.in(directory, lock));
         } catch (IOException e) {

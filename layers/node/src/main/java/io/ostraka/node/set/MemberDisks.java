@@ -112,8 +112,8 @@ public final class MemberDisks {
             List<UUID> active = activeVoters().map(RaftMember::id).toList();
             List<Report> reports = others.stream()
                     .flatMap(host -> Stream.ofNullable(replies.get(host)))
-                    .filter(reply ->
-                            active.contains(reply.probe().id()) && reply.probe().acknowledgesWrites())
+                    .filter(reply -> active.contains(reply.probe().id())
+                            && !reply.probe().isLocked())
                     .map(Reply::report)
                     .toList();
             admission.setReports(reports, Math.min(others.size() + 1, active.size()) / 2);
