@@ -39,6 +39,8 @@ public enum DataFormat {
     GLOBAL_INDEXES_FOR_RESHARDING(7),
     /** An earlier primary could neither update nor delete a document with such a value in a 2d index. */
     WRAPPED_AND_BORDER_LOCATIONS(7),
+    /** Members read priorities from the configuration. An earlier release becomes primary unless its priority in Ratis is 0. */
+    EQUAL_RAFT_PRIORITIES(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
     INERT_INDEX_OPTIONS(7);
 

@@ -11,7 +11,6 @@ import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.expiry.TtlMonitor;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
-import io.ostraka.node.set.PriorityTakeover;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
@@ -82,7 +81,7 @@ final class PrimaryTasks {
     }
 
     private void followConfigAndPriorities(Operation operation) {
-        PriorityTakeover takeover = new PriorityTakeover(set);
+
         String logged = "";
         while (true) {
             try {
@@ -102,7 +101,7 @@ final class PrimaryTasks {
             }
             try {
                 operation.sleep(RECONFIGURATION_INTERVAL);
-                takeover.poll(operation);
+                set.leadershipPolicy().pollAsPrimary(operation);
             } catch (CommandException steppedDown) {
                 return;
             }

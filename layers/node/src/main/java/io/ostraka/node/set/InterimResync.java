@@ -34,11 +34,9 @@ final class InterimResync {
         this.set = set;
     }
 
-    /** Starts a round in the background if this member is an interim leader, or may have to become one. */
+    /** Starts a round in the background if this member is an interim leader, or may have to replace one. */
     void poll(RaftGroup raft) {
-        boolean needed = raft.elections().isInterimLeader()
-                || raft.elections().followsInterimLeader()
-                || (raft.elections().isFrozen() && raft.elections().leader().isEmpty());
+        boolean needed = raft.elections().isInterimLeader() || raft.elections().followsInterimLeader();
         if (needed && running.compareAndSet(false, true)) {
             Thread.startVirtualThread(() -> {
                 try {
@@ -59,7 +57,7 @@ final class InterimResync {
         if (raft.elections().isInterimLeader()) {
             resync(raft, known, operation);
         } else if (set.self().filter(SetConfig.Member::votes).isPresent() && mustLead(raft, known, operation)) {
-            raft.elections().standAsInterimLeader();
+            raft.elections().replaceInterimLeader();
         }
     }
 
@@ -87,9 +85,7 @@ final class InterimResync {
                                                 .noneMatch(
                                                         present -> present.id().equals(found.id()))))
                         .isPresent());
-        if (raft.elections().leader().isEmpty()) {
-            return waiting;
-        }
+
         if (!waiting || !isLeaderIdle(raft, known, operation)) {
             grace = null;
             return false;

@@ -1,5 +1,6 @@
 package io.ostraka.node.set;
 
+import io.ostraka.replication.raft.RaftMember;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -76,5 +77,16 @@ record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
         SetConfig config = SetConfig.of(row.getDocument("config"));
         return new KnownSet(
                 BsonBoolean.TRUE.equals(row.get(FIXED_TIMEOUT)) ? config : config.withoutShownElectionTimeout(), ids);
+    }
+
+    /**
+     * Returns the configured priority of a member of the Raft group, or 0 if it was removed. A member that was resynced without
+     * a primary has a new ID, so its address identifies it until it is primary and stores that ID.
+     */
+    double priority(RaftMember member) {
+        return member(member.id())
+                .or(() -> config.member(member.address()))
+                .map(SetConfig.Member::priority)
+                .orElse(0.0);
     }
 }

@@ -159,10 +159,6 @@ record MemberProbe(String host, BsonDocument status) {
         return !status.containsKey(DAMAGED);
     }
 
-    boolean canReplaceDamagedPrimary() {
-        return hasHealthyStorage() && !ignoresDamage();
-    }
-
     /** Whether the member leads a majority without being primary, and so runs {@link InterimResync}. */
     boolean isInterimLeader() {
         return BsonBoolean.TRUE.equals(status.get(INTERIM_LEADER));

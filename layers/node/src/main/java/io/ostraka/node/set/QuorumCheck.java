@@ -86,8 +86,8 @@ final class QuorumCheck {
 
     private static List<RaftMember> members(KnownSet known) {
         return known.config().members().stream()
-                .map(member -> RaftMembership.raftMember(
-                        Objects.requireNonNull(known.ids().get(member.id())), member))
+                .map(member -> new RaftMember(
+                        Objects.requireNonNull(known.ids().get(member.id())), member.host(), 0, member.votes()))
                 .toList();
     }
 }

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
@@ -25,13 +26,14 @@ import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Brings the members and priorities of the Raft group into line with the stored configuration. Runs on the primary. Thread-safe. */
+/** Brings the members of the Raft group into line with the stored configuration. Runs on the primary. Thread-safe. */
 @NullMarked
 final class RaftMembership {
     private static final long JOIN_MILLIS = 60_000;
     private static final long MAX_SYNC_SILENCE_MILLIS = 30_000;
     private static final long STORE_ADDRESSES_MILLIS = 60_000;
-    private static final int PRIORITY_SCALE = 1000;
+    /** The priority of every voter in Ratis. Earlier releases store this value for the default priority. */
+    private static final int RATIS_PRIORITY = 1000;
 
     private final ReplicaSet set;
     private final ReentrantLock following = new ReentrantLock();
@@ -274,8 +276,7 @@ final class RaftMembership {
         CommandException postponed = null;
         for (int i = 0; i < next.size(); i++) {
             RaftMember member = next.get(i);
-            Optional<RaftMember> wanted =
-                    known.member(member.id()).map(found -> wanted(raft, known, member.id(), found, operation));
+            Optional<RaftMember> wanted = known.member(member.id()).map(found -> raftMember(member.id(), found));
             if (wanted.isPresent() && !wanted.get().equals(member)) {
                 next.set(i, wanted.get());
                 if (wanted.get().votes() != member.votes()) {
@@ -336,53 +337,15 @@ final class RaftMembership {
                 && known.config().member(member.address()).isPresent();
     }
 
-    /** Caps the priority of a member that could not win an election, or is full or damaged. Ratis would keep handing over to it. */
-    private RaftMember wanted(RaftGroup raft, KnownSet known, UUID id, SetConfig.Member found, Operation operation) {
-        RaftMember member = raftMember(id, found);
-        int own = known.member(set.parts().self())
-                .map(self -> Math.max(1, raftMember(id, self).priority()))
-                .orElse(1);
-        boolean answers = raft.membership().silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
-        if (member.priority() <= own) {
-            return member;
-        }
-        boolean ready = answers
-                && set.probe(found, operation)
-                        .filter(probe -> !probe.isFrozen() && probe.hasHealthyStorage())
-                        .isPresent();
-        return ready ? member : member.withPriority(own);
-    }
-
-    /** Transfers leadership, or throws CompletionException. Ratis needs the successor to have the highest priority, so the others are lowered until the next primary restores them. */
+    /** Transfers leadership, or throws CompletionException. */
     void transfer(RaftGroup raft, Optional<UUID> successor, Operation operation) {
-        if (successor.isEmpty()
-                && raft.membership().members().stream()
-                                .mapToInt(RaftMember::priority)
-                                .filter(priority -> priority > 0)
-                                .distinct()
-                                .count()
-                        == 1) {
+        if (successor.isEmpty()) {
             // A forced step-down does not wait for a membership change, which may be unable to commit.
             await(raft.elections().transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
             return;
         }
         lockBeforeInitialSync(operation);
         try {
-            List<RaftMember> members = raft.membership().members();
-            int most = members.stream()
-                    .filter(member -> member.priority() > 0)
-                    .filter(member -> successor.isEmpty() || successor.get().equals(member.id()))
-                    .mapToInt(RaftMember::priority)
-                    .min()
-                    .orElse(1);
-            List<RaftMember> lowered = members.stream()
-                    .map(member -> member.withPriority(Math.min(member.priority(), most)))
-                    .toList();
-            if (!lowered.equals(members)) {
-                await(
-                        raft.membership().change(lowered),
-                        operation); // Not chained: Ratis completes this under its lock.
-            }
             await(raft.elections().transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
         } finally {
             following.unlock();
@@ -427,10 +390,15 @@ final class RaftMembership {
                 why);
     }
 
-    static RaftMember raftMember(UUID id, SetConfig.Member member) {
-        // Ratis's priorities are integers.
-        int priority = (int) Math.ceil(member.priority() * PRIORITY_SCALE);
-        return new RaftMember(id, member.host(), priority, member.votes());
+    RaftMember raftMember(UUID id, SetConfig.Member member) {
+        return raftMember(id, member, set.format().current());
+    }
+
+    /** Gives all voters the same priority, once no member needs Ratis's priority 0 to know that it must not be primary. */
+    static RaftMember raftMember(UUID id, SetConfig.Member member, int format) {
+        boolean equal =
+                member.isElectable() || (member.votes() && DataFormat.EQUAL_RAFT_PRIORITIES.isAllowedIn(format));
+        return new RaftMember(id, member.host(), equal ? RATIS_PRIORITY : 0, member.votes());
     }
 
     private static void await(CompletableFuture<Void> done, Operation operation) {

@@ -91,6 +91,7 @@ public final class ReplicaSet {
     private volatile boolean ofConfigServers;
     private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
+    private final LeadershipPolicy leadershipPolicy = new LeadershipPolicy(this);
     private final AtomicInteger maintained = new AtomicInteger();
     private final long openedNanos;
     private volatile Optional<String> initiatedHost = Optional.empty();
@@ -111,6 +112,7 @@ public final class ReplicaSet {
         openedNanos = parts.clock().nanos();
         calls.configuredBy(() -> known().map(KnownSet::addresses).orElse(Map.of()));
         group.watch(this::noteElection);
+        group.watch(() -> raft().ifPresent(leadershipPolicy::pollAsInterimLeader));
     }
 
     /**
@@ -202,6 +204,9 @@ public final class ReplicaSet {
                 () -> known(parts.views())
                         .map(known -> known.config().electionTimeoutMillis())
                         .orElse(0L),
+                member -> known(parts.views())
+                        .map(known -> known.priority(member))
+                        .orElse(1.0),
                 parts.opening().limits(),
                 parts.clock(),
                 parts.ids());
@@ -241,6 +246,10 @@ public final class ReplicaSet {
     /** How its primary gives way. */
     public HandOver handOver() {
         return handOver;
+    }
+
+    public LeadershipPolicy leadershipPolicy() {
+        return leadershipPolicy;
     }
 
     Parts parts() {
@@ -498,6 +507,7 @@ public final class ReplicaSet {
             announced.poll(known);
             damaged.remember(known, configuredAddress(), state());
             raft().ifPresent(raft -> voters.start(known, raft));
+            raft().ifPresent(leadershipPolicy::pollAsInterimLeader);
             raft().ifPresent(interimResync::poll);
             raft().ifPresent(duplicate::poll);
         });

@@ -73,6 +73,11 @@ public final class SetChanges {
                     .orElseThrow(() -> INVALID_REPLICA_SET_CONFIG.because(
                             "No host described in new configuration with replica set name %s maps to this node",
                             set.parts().name()));
+            if (!self.isElectable()) {
+                throw INVALID_REPLICA_SET_CONFIG.because(
+                        "This node, %s, is not electable under the new configuration. Run replSetInitiate on a member with a priority above 0.",
+                        self.host());
+            }
             askForPromises(wanted, operation);
             if (!begun && config.members().size() == 1) {
                 set.startAloneAs(self.host());
@@ -81,7 +86,7 @@ public final class SetChanges {
                         .become(RaftGroup.create(
                                 ReplicaSet.settings(set.parts(), set.calls()),
                                 set.parts().ids().uuid(),
-                                List.of(RaftMembership.raftMember(set.parts().self(), self))));
+                                List.of(membership.raftMember(set.parts().self(), self))));
             }
             awaitLeadership(operation);
             SetConfig made = config.with(config.version(), set.term()).withSetId(newSetId());
@@ -263,6 +268,7 @@ public final class SetChanges {
             SetConfig next = checked(present, wanted, force);
             replace(present, next, force, force ? Set.of() : notRunning(present, next, operation), operation);
         });
+        set.leadershipPolicy().stepDownIfUnelectable(operation);
     }
 
     /** Returns the configuration to store, or throws NewReplicaSetConfigurationIncompatible. */
@@ -416,7 +422,7 @@ public final class SetChanges {
                         term,
                         ReplicaSet.settings(set.parts(), set.calls()),
                         incarnation,
-                        RaftMembership.raftMember(set.parts().self(), self)));
+                        membership.raftMember(set.parts().self(), self)));
         awaitLeadership(operation);
     }
 

@@ -25,14 +25,8 @@ final class SuccessorSearch {
     private record Candidate(SetConfig.Member member, long time, boolean hasHealthyStorage) {}
 
     private final ReplicaSet set;
-    private final Predicate<MemberProbe> suitable;
 
     SuccessorSearch(ReplicaSet set) {
-        this(set, _ -> true);
-    }
-
-    SuccessorSearch(ReplicaSet set, Predicate<MemberProbe> suitable) {
-        this.suitable = suitable;
         this.set = set;
     }
 
@@ -88,7 +82,6 @@ final class SuccessorSearch {
                 "replSetStepDown", "admin", Deadline.never(set.parts().clock()));
         return set.probe(member, operation)
                 .filter(found -> found.status().getBoolean("settled").getValue() && !found.isFrozen())
-                .filter(suitable)
                 .map(found ->
                         new Candidate(member, found.status().getTimestamp("ts").getValue(), found.hasHealthyStorage()));
     }

@@ -2,31 +2,40 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.time.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToDoubleFunction;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this member stands for election. Members catch up only from a leader, so a frozen member that is ahead of
- * an electable candidate stands as an {@link InterimLeader}. Thread-safe.
+ * Decides whether this member stands for election, and whether it may be primary if it wins. A member that is frozen or has
+ * priority 0 stands only after the others have had time to win. It must stand at all because it may have the longest log, and
+ * members catch up only from a leader. It then leads as an <em>interim leader</em>, which is not primary. Thread-safe.
  */
 @NullMarked
 final class Candidacy {
     private final Clock clock;
+    private final long deferralNanos;
     private final BooleanSupplier acceptsEntries;
+    private final ToDoubleFunction<RaftMember> priority;
     private volatile long frozenUntil;
     private volatile boolean maintenance;
     private volatile boolean withheld;
     private volatile boolean duplicate;
-    private volatile @Nullable TermIndex missedEntry;
     private volatile long primaryTerm = -1;
 
-    Candidacy(Clock clock, BooleanSupplier acceptsEntries) {
+    /** When this member first deferred an election since it last had a leader. */
+    private final AtomicReference<@Nullable Long> deferredSince = new AtomicReference<>();
+
+    Candidacy(Clock clock, RaftTimes times, BooleanSupplier acceptsEntries, ToDoubleFunction<RaftMember> priority) {
         this.clock = clock;
         this.acceptsEntries = acceptsEntries;
+        this.priority = priority;
+        deferralNanos = TimeUnit.MILLISECONDS.toNanos(times.electionMax());
         frozenUntil = clock.nanos();
     }
 
@@ -46,12 +55,13 @@ final class Candidacy {
         duplicate = on;
     }
 
-    private boolean canLead() {
+    /** Whether this member can lead, at least as an interim leader. */
+    boolean canLead() {
         return !withheld && !duplicate && acceptsEntries.getAsBoolean();
     }
 
     /** Whether a freeze, a step-down or maintenance mode forbids becoming primary. */
-    boolean isFrozen() {
+    private boolean isFrozen() {
         return maintenance || frozenUntil - clock.nanos() > 0;
     }
 
@@ -59,32 +69,39 @@ final class Candidacy {
         return !isFrozen() && canLead();
     }
 
+    /** Whether a member is a voter with a priority above 0. */
+    boolean hasPriority(RaftServer.Division division, RaftPeerId member) {
+        RaftPeer peer = division.getRaftConf().getPeer(member);
+        return peer != null && priority.applyAsDouble(RaftMember.of(peer, /* votes= */ true)) > 0;
+    }
+
     boolean mayBePrimary(RaftServer.Division division) {
         boolean onlyVoter = division.getRaftConf().getAllPeers().size() == 1;
-        return !hasPriorityZero(division) && (onlyVoter || !isFrozen());
+        return hasPriority(division, division.getId()) && (onlyVoter || !isFrozen());
     }
 
     void recordPrimary(long term) {
         primaryTerm = term;
     }
 
-    /** Whether this leader is an {@link InterimLeader}. A primary that is frozen for its step-down is not. */
+    /** Whether this leader is an interim leader. A primary that is frozen for its step-down is not. */
     boolean isInterim(RaftServer.Division division) {
-        return hasPriorityZero(division)
-                || (primaryTerm != division.getInfo().getCurrentTerm() && !mayBePrimary(division));
+        return primaryTerm != division.getInfo().getCurrentTerm() && !mayBePrimary(division);
     }
 
-    private static boolean hasPriorityZero(RaftServer.Division division) {
-        RaftPeer self = division.getRaftConf().getPeer(division.getId());
-        return self != null && self.getPriority() == 0;
+    /** Records that the group has a leader, which can be this member. */
+    void recordLeader() {
+        deferredSince.set(null);
     }
 
-    /** Records that an electable candidate lacks this member's last entry. The record expires with the next entry. */
-    void recordMissed(TermIndex lastEntry) {
-        missedEntry = lastEntry;
+    /** Whether a member that cannot be primary has waited long enough for another to win. The first call starts the wait. */
+    boolean hasDeferred() {
+        long now = clock.nanos();
+        Long since = deferredSince.compareAndExchange(null, now);
+        return since != null && now - since >= deferralNanos;
     }
 
-    boolean mayRequestVotes(TermIndex lastEntry) {
-        return (!isFrozen() || lastEntry.equals(missedEntry)) && canLead();
+    boolean mayRequestVotes(RaftServer.Division division, boolean preVote) {
+        return canLead() && (!preVote || mayBePrimary(division) || hasDeferred());
     }
 }

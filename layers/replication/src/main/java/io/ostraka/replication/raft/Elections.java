@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports which member leads a {@link RaftGroup}, and controls this member's part in elections. Thread-safe. */
@@ -81,7 +82,8 @@ public final class Elections {
 
     /** Whether this member leads and has applied all earlier terms, but is frozen or has priority 0. */
     public boolean isInterimLeader() {
-        return division.get().getInfo().isLeaderReady() && candidacy.isInterim(division.get());
+        RaftServer.Division self = division.get();
+        return self.getInfo().isAlive() && self.getInfo().isLeaderReady() && candidacy.isInterim(self);
     }
 
     /** Whether another member leads, but is frozen or has priority 0. */
@@ -89,13 +91,29 @@ public final class Elections {
         return monitor.isInterim(division.get());
     }
 
-    /** Stands for election even if frozen, so that an electable member can catch up. Never replaces a primary. */
-    public void standAsInterimLeader() throws IOException {
-        var last = LastEntry.of(division.get());
-        if (last != null) {
-            candidacy.recordMissed(last);
-            requests.replaceInterimLeader(division.get());
-        }
+    /** Stands for election against an interim leader, even if frozen. Never replaces a primary. */
+    public void replaceInterimLeader() throws IOException {
+        requests.replaceInterimLeader(division.get());
+    }
+
+    /**
+     * Requests a member to succeed this interim leader, and returns whether it has started an election. It declines if it is
+     * frozen or has not caught up. Unlike {@link #transfer}, this also works during a membership change.
+     */
+    public boolean nominate(RaftMember successor) throws IOException {
+        RaftServer.Division self = division.get();
+        TermIndex last = LastEntry.of(self);
+        return last != null
+                && isInterimLeader()
+                && self.getRaftServer()
+                        .getServerRpc()
+                        .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                                .setServerRequest(RaftMessages.header(
+                                        self.getMemberId().getGroupId(), self.getId(), successor.peerId()))
+                                .setLeaderLastEntry(last.toProto())
+                                .build())
+                        .getServerReply()
+                        .getSuccess();
     }
 
     /** Starts an election without a pre-vote, as if the last leader had handed over. Does nothing once its term has ended. */

@@ -37,7 +37,7 @@ final class EntryApplier extends BaseStateMachine {
     /** What the group is told. Called from threads of Ratis: it must not wait. */
     interface Events {
         /** The library's own first entry of a leadership of this member is applied. */
-        void ready();
+        void ready(long term);
 
         /** This member does not lead, whether or not it did. */
         void notLeader();
@@ -67,6 +67,7 @@ final class EntryApplier extends BaseStateMachine {
     private final RaftFiles files;
     private long sinceCheckpoint;
     private long checkpointIndex;
+    private volatile long configurationTerm;
     private volatile Throwable failure;
     private volatile CompletableFuture<Long> purging = CompletableFuture.completedFuture(0L);
 
@@ -274,7 +275,7 @@ final class EntryApplier extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        events.ready();
+        events.ready(configurationTerm); // A leader starts its term with a configuration entry.
     }
 
     @Override
@@ -292,6 +293,7 @@ final class EntryApplier extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        configurationTerm = term;
         tryStorage(() -> kept.note(term, index, configuration));
         events.changed();
     }

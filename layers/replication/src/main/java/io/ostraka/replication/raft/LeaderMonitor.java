@@ -11,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -37,7 +36,7 @@ final class LeaderMonitor implements AutoCloseable {
     private final AtomicBoolean probing = new AtomicBoolean();
     private final Runnable onChange;
 
-    /** The term whose leader has reported that it is an {@link InterimLeader}, or -1. */
+    /** The term whose leader has reported that it is an interim leader, or -1. */
     private final AtomicLong interimTerm = new AtomicLong(-1);
 
     private final Thread thread;
@@ -77,15 +76,12 @@ final class LeaderMonitor implements AutoCloseable {
                 context.clock().nanos()));
     }
 
-    /** Whether another member leads but is not primary. Earlier releases do not report that, so priority 0 also counts. */
+    /** Whether another member leads but is not primary.  */
     boolean isInterim(RaftServer.Division division) {
         RaftPeerId id = division.getInfo().getLeaderId();
-        if (id == null || id.equals(division.getId())) {
-            return false;
-        }
-        RaftPeer leader = division.getRaftConf().getPeer(id);
-        return interimTerm.get() == division.getInfo().getCurrentTerm()
-                || (leader != null && leader.getPriority() == 0);
+        return id != null
+                && !id.equals(division.getId())
+                && interimTerm.get() == division.getInfo().getCurrentTerm();
     }
 
     /** Whether this member has stopped waiting for its last leader, or had none. */

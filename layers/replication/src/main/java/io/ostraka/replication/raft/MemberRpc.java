@@ -24,7 +24,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
@@ -79,15 +78,15 @@ final class MemberRpc implements RaftServerRpc {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         var group =
                 RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-        JointConfiguration.leaveAsCandidate(server.getDivision(group), request.getPreVote());
+        RaftServer.Division division = server.getDivision(group);
+        JointConfiguration.leaveAsCandidate(division, request.getPreVote());
         // Under Ratis's own pause, a member whose timeout expires stays a candidate that never requests votes again.
-        if (backoff.mustWait(request)
-                || !context.candidacy().mayRequestVotes(TermIndex.valueOf(request.getCandidateLastEntry()))) {
+        if (backoff.mustWait(request) || !context.candidacy().mayRequestVotes(division, request.getPreVote())) {
             throw new IOException("This member does not currently stand for election");
         }
         long extended = backoff.millis(request);
         if (extended > 0) {
-            ElectionTimer.extendElection(server.getDivision(group), () -> raiseFirstElectionTimeout(extended));
+            ElectionTimer.extendElection(division, () -> raiseFirstElectionTimeout(extended));
         }
         if (!request.getPreVote()) {
             context.votes().note(request.getCandidateTerm(), server.getId().toString());

@@ -41,11 +41,7 @@ public final class Membership {
         var configuration = division.get().getRaftConf();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
             for (RaftPeer peer : configuration.getAllPeers(role)) {
-                members.add(new RaftMember(
-                        RaftMember.idOf(peer.getId()),
-                        peer.getAddress(),
-                        peer.getPriority(),
-                        role == RaftPeerRole.FOLLOWER));
+                members.add(RaftMember.of(peer, role == RaftPeerRole.FOLLOWER));
             }
         }
         return members;

@@ -8,6 +8,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,15 +42,29 @@ final class PrimaryRole {
         return Optional.ofNullable(current);
     }
 
-    /** Makes this leader the primary once an entry of its own is applied, and with it all earlier ones. */
-    void begin(RaftServer.Division division) {
-        if (!context.candidacy().mayBePrimary(division)) {
-            leadAsInterim(division);
+    /** Makes a new leader the primary as soon as it may be one. Until then it is an interim leader. */
+    void begin(RaftServer.Division division, long term) {
+        context.candidacy().recordLeader();
+        tryBegin(division, term);
+        events.notifyWatchers();
+    }
+
+    private void tryBegin(RaftServer.Division division, long term) {
+        DivisionInfo info = division.getInfo();
+        if (!info.isAlive() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
             return;
         }
-        Leadership next = new Leadership(
-                division.getMemberId().getGroupId().getUuid(),
-                division.getInfo().getCurrentTerm());
+        if (!context.candidacy().mayBePrimary(division)) {
+            CompletableFuture.delayedExecutor(settings.times().heartbeat(), TimeUnit.MILLISECONDS, events::execute)
+                    .execute(() -> tryBegin(division, term));
+            return;
+        }
+        submitFirstEntry(
+                division, new Leadership(division.getMemberId().getGroupId().getUuid(), term));
+    }
+
+    /** The role starts once an entry of its own is applied. */
+    private void submitFirstEntry(RaftServer.Division division, Leadership next) {
         context.candidacy().recordPrimary(next.term());
         try {
             context.votes().note(next.term(), division.getId().toString()); // A sole voter has requested no vote.
@@ -83,18 +99,6 @@ final class PrimaryRole {
         pending = null;
         current = next;
         return true;
-    }
-
-    private void leadAsInterim(RaftServer.Division division) {
-        InterimLeader interim = new InterimLeader(division, context.election(), settings.times());
-        Thread.startVirtualThread(() -> {
-            interim.handOver(() -> context.candidacy().mayBePrimary(division));
-            events.execute(() -> {
-                if (interim.isLeader()) {
-                    begin(division);
-                }
-            });
-        });
     }
 
     void end() {

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -69,6 +70,7 @@ public final class RaftGroup implements ReplicaGroup {
      * @param folder the directory of the log and the checkpoints, which no other group may use
      * @param noOp creates a primary's first entry, which must not change the state
      * @param electionTimeoutMillis the configured timeout, or 0 for an adaptive one
+     * @param priority a member's priority according to the applied state. With 0, it never becomes primary.
      */
     public record Settings(
             String name,
@@ -80,6 +82,7 @@ public final class RaftGroup implements ReplicaGroup {
             ReplicationLimits limits,
             RaftTimes times,
             LongSupplier electionTimeoutMillis,
+            ToDoubleFunction<RaftMember> priority,
             RaftLimits log,
             Clock clock,
             Ids ids) {}
@@ -133,7 +136,8 @@ public final class RaftGroup implements ReplicaGroup {
         EntryApplier applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
-        Candidacy candidacy = new Candidacy(settings.clock(), files::acceptsEntries);
+        Candidacy candidacy =
+                new Candidacy(settings.clock(), settings.times(), files::acceptsEntries, settings.priority());
         RaftContext context = new RaftContext(
                 settings.transport(),
                 settings.times(),
@@ -343,8 +347,8 @@ public final class RaftGroup implements ReplicaGroup {
     /** Reacts to Ratis's notifications. */
     private final class Observer implements EntryApplier.Events {
         @Override
-        public void ready() {
-            events.execute(() -> primary.begin(division()));
+        public void ready(long term) {
+            events.execute(() -> primary.begin(division(), term));
         }
 
         @Override

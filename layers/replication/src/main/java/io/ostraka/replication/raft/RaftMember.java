@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * @param id its own for ever: a member whose data were wiped comes back with another
  * @param address {@code host:port}
- * @param priority of two that are caught up, the higher one leads; 0 or more
+ * @param priority the priority in Ratis, which should be equal for all voters: a higher one can veto elections
  * @param votes whether it counts for majorities and may lead
  */
 public record RaftMember(UUID id, String address, int priority, boolean votes) {
@@ -40,6 +40,10 @@ public record RaftMember(UUID id, String address, int priority, boolean votes) {
                 .setPriority(priority)
                 .setStartupRole(votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
                 .build();
+    }
+
+    static RaftMember of(RaftPeer peer, boolean votes) {
+        return new RaftMember(idOf(peer.getId()), peer.getAddress(), peer.getPriority(), votes);
     }
 
     static UUID idOf(RaftPeerId id) {

@@ -155,7 +155,7 @@ final class RaftRequestHandler {
         if (interim != null
                 && last != null
                 && leader.isInterim(division)
-                && context.candidacy().mayRequestVotes(last)
+                && context.candidacy().canLead()
                 && !rpc.isIsolated(division)) {
             var _ = startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(
@@ -175,9 +175,7 @@ final class RaftRequestHandler {
                 return granted.get();
             }
         }
-        return canWinElection(division)
-                ? server.requestVote(request)
-                : UnelectableVoter.vote(division, request, context.candidacy());
+        return server.requestVote(request);
     }
 
     boolean canWinElection(RaftServer.Division division) {
@@ -197,6 +195,7 @@ final class RaftRequestHandler {
         demotion.update(division);
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             leader.received(request);
+            context.candidacy().recordLeader();
         }
         return reply;
     }

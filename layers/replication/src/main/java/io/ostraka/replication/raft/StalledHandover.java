@@ -1,13 +1,12 @@
 package io.ostraka.replication.raft;
 
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Detects on a follower that an {@link InterimLeader} cannot reach an electable member, which keeps requesting pre-votes.
+ * Detects on a follower that an interim leader cannot reach an electable member, which keeps requesting pre-votes.
  * There is no primary until a member that reaches both replaces that leader. Thread-safe.
  */
 @NullMarked
@@ -24,12 +23,11 @@ final class StalledHandover {
     }
 
     /** Records a pre-vote request under an interim leader, and returns whether this member should start an election. */
-    boolean recordPreVote(RaftServer.Division division, RaftPeerId candidateId) {
+    boolean recordPreVote(RaftServer.Division division, RaftPeerId candidate) {
         var info = division.getInfo();
-        RaftPeer candidate = division.getRaftConf().getPeer(candidateId);
+
         return info.isFollower()
-                && candidate != null
-                && candidate.getPriority() > 0
+                && context.candidacy().hasPriority(division, candidate)
                 && isOverdue(info.getCurrentTerm());
     }
 

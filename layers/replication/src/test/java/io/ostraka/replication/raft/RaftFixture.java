@@ -62,6 +62,7 @@ abstract class RaftFixture {
                     ReplicationLimits.DEFAULT,
                     times,
                     () -> electionTimeout,
+                    member -> priorityZero.contains(member.id()) ? 0 : 1,
                     new RaftLimits(1_000_000, checkpointBytes, kept, (long) kept << 20, 4 << 20),
                     Clock.SYSTEM,
                     Ids.system());
@@ -99,6 +100,7 @@ abstract class RaftFixture {
     volatile long electionTimeout;
     volatile DirectTransport.Delivery intercept = (_, request) -> request;
     long checkpointBytes = 1L << 40;
+    final Set<UUID> priorityZero = ConcurrentHashMap.newKeySet();
     final Set<UUID> cut = ConcurrentHashMap.newKeySet();
 
     volatile Set<UUID> brokenLink = Set.of();

@@ -15,9 +15,8 @@ import io.ostraka.acceptance.upgrade.Release;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.PriorityTakeover;
+import io.ostraka.node.set.LeadershipPolicy;
 import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.storage.StorageLimits;
@@ -55,10 +54,11 @@ class DamagedPrimaryTest {
             ReplicaSets.awaitPrimary(healthy.client());
             assertThat(ReplicaSets.data(healthy.client()).find()).hasSize(1);
             ReplicaSet set = healthy.process().member().set();
-            set.changes().followAgain(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
-            assertThat(set.raft().orElseThrow().membership().members())
-                    .extracting(RaftMember::priority)
-                    .containsOnly(0, 500);
+            for (int poll = 0; poll < 5; poll++) {
+                set.leadershipPolicy()
+                        .pollAsPrimary(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
+            }
+            assertThat(healthy.admin().run("{hello: 1}")).containsEntry("isWritablePrimary", true);
         }
     }
 
@@ -98,10 +98,9 @@ class DamagedPrimaryTest {
             ReplicaSets.awaitPrimary(damaged.client());
             readDamage(damaged);
 
-            PriorityTakeover takeover =
-                    new PriorityTakeover(damaged.process().member().set());
+            LeadershipPolicy policy = damaged.process().member().set().leadershipPolicy();
             for (int poll = 0; poll < 5; poll++) {
-                takeover.poll(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
+                policy.pollAsPrimary(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
             }
             assertThat(damaged.admin().run("{hello: 1}")).containsEntry("isWritablePrimary", true);
 

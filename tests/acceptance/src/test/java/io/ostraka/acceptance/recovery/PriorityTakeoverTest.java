@@ -1,16 +1,13 @@
 package io.ostraka.acceptance.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,20 +32,26 @@ class PriorityTakeoverTest {
                     ReplicaSets.config(2, nodes.stream().map(Node::address).toArray(String[]::new));
             config.getList("members", Document.class).getLast().put("priority", 5);
             primary.admin().run(new Document("replSetReconfig", config));
-            assertThat(set(primary).raft().orElseThrow().membership().members())
-                    .extracting(RaftMember::priority)
-                    .containsOnly(0, 1000);
+            assertStays(primary);
 
             primary.admin().run("{fsync: 1, lock: true}");
             var files = LocalMembers.hashes(primary.directory());
             setFull(preferred, false);
-            Operation brief = Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 1_000));
-            assertThatThrownBy(() -> set(primary).changes().followAgain(brief)).isInstanceOf(CommandException.class);
+            assertStays(primary);
             assertThat(LocalMembers.hashes(primary.directory())).isEqualTo(files);
 
             primary.admin().run("{fsyncUnlock: 1}");
             ReplicaSets.awaitPrimary(preferred.client());
         }
+    }
+
+    private static void assertStays(Node primary) {
+        for (int poll = 0; poll < 5; poll++) {
+            set(primary)
+                    .leadershipPolicy()
+                    .pollAsPrimary(Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 20_000)));
+        }
+        assertThat(primary.process().member().isLeader()).isTrue();
     }
 
     private static ReplicaSet set(Node node) {

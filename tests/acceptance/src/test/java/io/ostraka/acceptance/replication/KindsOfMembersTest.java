@@ -117,6 +117,43 @@ class KindsOfMembersTest {
     }
 
     @Test
+    void aMemberWithPriorityZeroIsNotPrimaryEvenWithoutASuccessor() {
+        try (Members members = new Members(folder, 2);
+                MongoClient client = members.direct(0)) {
+            List<Document> passive = List.of(member(members, 0).append("priority", 0), member(members, 1));
+            assertThatThrownBy(() -> initiate(members, passive.getFirst(), passive.getLast()))
+                    .hasMessageContaining("is not electable");
+            initiate(members, member(members, 0), member(members, 1).append("priority", 0));
+            try (MongoClient other = members.direct(1)) {
+                other.getDatabase("admin").runCommand(new Document("replSetFreeze", 600));
+                client.getDatabase("admin")
+                        .runCommand(new Document(
+                                "replSetReconfig",
+                                new Document("_id", Members.SET)
+                                        .append("version", 2)
+                                        .append("members", passive)));
+                assertThat(hello(members, 0)).containsEntry("isWritablePrimary", false);
+                Awaiting.await(() -> isInterimLeader(members, 0) || isInterimLeader(members, 1));
+                assertThatThrownBy(() -> client.getDatabase("d")
+                                .runCommand(Document.parse("{insert: 'things', documents: [{}]}")))
+                        .hasMessageContaining("NotWritablePrimary");
+                other.getDatabase("admin").runCommand(new Document("replSetFreeze", 0));
+            }
+            assertThat(members.primary()).isOne();
+        }
+    }
+
+    private static boolean isInterimLeader(Members members, int number) {
+        return members.process(number)
+                .member()
+                .set()
+                .raft()
+                .orElseThrow()
+                .elections()
+                .isInterimLeader();
+    }
+
+    @Test
     void aMemberWithoutAVoteHoldsTheDataAndMakesNoMajority() {
         try (Members members = new Members(folder, 3)) {
             initiate(
