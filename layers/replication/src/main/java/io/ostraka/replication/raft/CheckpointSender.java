@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -102,17 +100,10 @@ final class CheckpointSender {
         }
     }
 
-    private InstallSnapshotRequestProto nextVerified(Iterator<InstallSnapshotRequestProto> requests)
-            throws IOException {
-        InstallSnapshotRequestProto request;
-        try {
-            request = requests.next();
-        } catch (IllegalStateException e) {
-            // Ratis reports a read error as an illegal state.
-            throw new IOException("the checkpoint in " + group + " is unreadable (" + e.getCause() + ")", e);
-        }
-        context.files().verifyOutgoing(request.getSnapshotChunk());
-        return request;
+    private SnapshotChunkProto nextVerified(CheckpointChunks chunks) throws IOException {
+        SnapshotChunkProto chunk = chunks.next();
+        context.files().verifyOutgoing(chunk);
+        return chunk;
     }
 
     private void sendFiles() throws IOException {
@@ -121,12 +112,20 @@ final class CheckpointSender {
         List<FileInfo> files = checkpoint.getFiles().stream()
                 .filter(file -> !kept.contains(name(file)))
                 .toList();
-        var requests = appender.newInstallSnapshotRequests(
-                        transfer, new FileListSnapshotInfo(files, checkpoint.getTermIndex()))
-                .iterator();
-        while (requests.hasNext()) {
-            InstallSnapshotRequestProto request = read(() -> nextVerified(requests));
-            SnapshotChunkProto chunk = request.getSnapshotChunk();
+        try (var chunks = new CheckpointChunks(transfer, checkpoint.getTermIndex(), files, group)) {
+            sendChunks(chunks, tables, kept);
+        }
+    }
+
+    private void sendChunks(CheckpointChunks chunks, InstallSnapshotRequestProto tables, Set<String> kept)
+            throws IOException {
+        while (chunks.hasNext()) {
+            SnapshotChunkProto chunk = read(() -> nextVerified(chunks));
+            // A notification has the same header, term and configuration. The chunk replaces its body.
+            InstallSnapshotRequestProto request =
+                    appender.newInstallSnapshotNotificationRequest(checkpoint.getTermIndex()).toBuilder()
+                            .setSnapshotChunk(chunk)
+                            .build();
             channel.window().await();
             receive(chunk.getDone() || !started);
             if (needless) {

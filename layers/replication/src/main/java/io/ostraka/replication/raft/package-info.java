@@ -1,18 +1,18 @@
 /**
  * A group of several members, on Apache Ratis.
  *
- * <p><b>Way through.</b> {@link io.ostraka.replication.raft.RaftGroup#propose} queues a proposal; one thread packs what
- * waits into an {@link io.ostraka.replication.raft.RaftEntry}, a large one into several, and submits it to the local
- * Ratis server. {@link io.ostraka.replication.raft.PipelinedAppender} replicates it over a dedicated channel to each
- * follower, while heartbeats and votes use {@link io.ostraka.replication.raft.MemberRpc}. Once a majority has it on
- * disk, {@link io.ostraka.replication.raft.EntryApplier} hands it to the state on every member, and the proposer learns
- * its fate.
+ * <p>{@link io.ostraka.replication.raft.RaftGroup#propose} queues a proposal. One thread packs the queue into a {@link
+ * io.ostraka.replication.raft.RaftEntry}, or a large proposal into several, and submits it to the local Ratis server. {@link
+ * io.ostraka.replication.raft.PipelinedAppender} replicates it over a dedicated channel to each follower, while heartbeats and
+ * votes use {@link io.ostraka.replication.raft.MemberRpc}. Once a majority has it on disk, {@link
+ * io.ostraka.replication.raft.EntryApplier} applies it on every member, and the proposer learns its outcome.
  *
- * <p><b>Always.</b> A member leads for others only after the first entry of its own leadership is applied. An entry
- * evaluated in one term and appended in another changes nothing, on any member. A proposal without a fate stays so until
- * an entry of a later term is applied: what the library answers settles nothing. Entries are skipped only at or below
- * the position stored with the state, of the same incarnation.
+ * <p><b>Invariants.</b> A leader becomes primary only after its own first entry is applied, and never while it is frozen or has
+ * priority 0. An entry that was evaluated in one term and appended in another changes nothing. A proposal's outcome stays open
+ * until it or an entry of a later term is applied, whatever Ratis replies. Entries are skipped only at or below the position
+ * that is stored with the state, for the same incarnation.
  *
- * <p><b>Not here.</b> What a proposal means: {@code node.apply}. Addresses and sockets: {@code wire}.
+ * <p><b>Elsewhere.</b> Ratis's internals: {@link io.ostraka.replication.raft.patch}. The choice of the primary: {@code
+ * node.set}. The meaning of a proposal: {@code node.apply}. Addresses and sockets: {@code wire}.
  */
 package io.ostraka.replication.raft;

@@ -14,8 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -163,6 +166,12 @@ abstract class RaftFixture {
 
     @AfterEach
     void stopAll() {
-        nodes.values().forEach(node -> node.group.close());
+        // Closing a log takes up to a second.
+        try (ExecutorService closers = Executors.newCachedThreadPool()) {
+            nodes.values().stream()
+                    .map(node -> CompletableFuture.runAsync(node.group::close, closers))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
     }
 }

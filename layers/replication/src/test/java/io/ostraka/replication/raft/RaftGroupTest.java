@@ -152,6 +152,7 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void whenTheLeaderStopsAnotherLeadsAndNothingIsLost() throws Exception {
         List<Node> all = three();
         Node first = leader(all);

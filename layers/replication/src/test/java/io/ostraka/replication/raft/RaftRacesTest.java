@@ -27,11 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Forces races between replication, elections, reconfiguration and shutdown. */
 @Execution(ExecutionMode.CONCURRENT)
 class RaftRacesTest extends RaftFixture {
     @Test
+    @ResourceLock("SegmentedRaftLogWorker.runWorker")
     void aMemberThatClosesWithAnUnwrittenEntryRepliesAndCatchesUpLater() throws Exception {
         Node leader = new Node(101);
         Node slow = new Node(102);
@@ -202,6 +204,7 @@ class RaftRacesTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aMemberVotesForOneThatWasAddedInItsAbsence() throws Exception {
         List<Node> all = three();
         Node leader = leader(all);
@@ -248,6 +251,7 @@ class RaftRacesTest extends RaftFixture {
         Node leader = leader(all);
         List<Node> others = all.stream().filter(node -> node != leader).toList();
         Node voter = others.getFirst();
+        until(() -> voter.group.log().end().equals(leader.group.log().end()));
         leader.group.elections().withhold(true);
         others.getLast().group.elections().withhold(true);
         CompletableFuture<Boolean> healed = new CompletableFuture<>();
@@ -257,7 +261,8 @@ class RaftRacesTest extends RaftFixture {
             healed.join();
             return request;
         };
-        until(() -> campaigning.get() && voter.group.elections().leader().isEmpty());
+        voter.group.elections().start();
+        until(campaigning::get);
         var header = RaftRpcRequestProto.newBuilder()
                 .setReplyId(voter.member().peer().getId().toByteString())
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(INCARNATION)));
@@ -267,16 +272,16 @@ class RaftRacesTest extends RaftFixture {
                 AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(header.setRequestorId(
                                 leader.member().peer().getId().toByteString()))
-                        .setLeaderTerm(end.getTerm())
+                        .setLeaderTerm(end.getTerm() + 1)
                         .setPreviousLog(end)
-                        .addEntries(LogProtoUtils.toLogEntryProto(0, end.getTerm(), end.getIndex() + 1))
+                        .addEntries(LogProtoUtils.toLogEntryProto(0, end.getTerm() + 1, end.getIndex() + 1))
                         .build());
         byte[] vote = RaftMessages.encode(
                 RaftMessages.VOTE,
                 RequestVoteRequestProto.newBuilder()
                         .setServerRequest(header.setRequestorId(
                                 others.getLast().member().peer().getId().toByteString()))
-                        .setCandidateTerm(end.getTerm() + 1)
+                        .setCandidateTerm(end.getTerm() + 2)
                         .setCandidateLastEntry(end)
                         .build());
         // Ratis accepts the append, and stores its entry only when the voter's own election has ended.

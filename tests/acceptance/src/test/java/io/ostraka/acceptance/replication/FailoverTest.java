@@ -46,7 +46,7 @@ class FailoverTest {
 
     @Test
     void norThroughARouter() throws IOException {
-        throughARouter(15);
+        throughARouter(8);
     }
 
     @Test

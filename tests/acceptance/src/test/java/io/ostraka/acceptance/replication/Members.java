@@ -13,6 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.bson.Document;
 
@@ -108,7 +111,13 @@ final class Members implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(MemberProcess::close);
+        // Closing a Raft log takes up to a second.
+        try (ExecutorService closers = Executors.newCachedThreadPool()) {
+            processes.stream()
+                    .map(process -> CompletableFuture.runAsync(process::close, closers))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
         resources.close();
     }
 }

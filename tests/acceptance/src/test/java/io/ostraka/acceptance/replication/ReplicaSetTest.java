@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.bson.types.ObjectId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -323,6 +324,7 @@ class ReplicaSetTest {
 
     /** The way out that the operations guide gives where a majority is lost for good. */
     @Test
+    @Tag("long")
     void oneSurvivingCopyBeginsAnew() throws IOException {
         try (Members members = new Members(folder, 4)) {
             members.initiate(0, 1, 2);
@@ -448,6 +450,7 @@ class ReplicaSetTest {
     }
 
     @Test
+    @Tag("long")
     void anEmptiedMemberCanBeRemovedAndAddedAgain() throws IOException {
         try (Members members = new Members(folder, 3)) {
             members.initiate(0, 1, 2);

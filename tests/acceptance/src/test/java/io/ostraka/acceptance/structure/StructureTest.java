@@ -12,8 +12,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ostraka.acceptance.support.Modules;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -43,6 +48,8 @@ class StructureTest {
     private static final String CHECKED =
             "core query wire command security storage replication node sharding router lab-core console server lab backup sync junit";
 
+    private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
+
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .importPaths(Stream.of(CHECKED.split(" "))
                     .map(module -> Path.of(Modules.directory(module), "target", "classes"))
@@ -63,6 +70,20 @@ class StructureTest {
                 .isEmpty();
     }
 
+    /** ArchUnit does not see monitors, so this reads the sources. Other classes lock only themselves or their own locks. */
+    @Test
+    void onlyPatchesTakeTheLockOfRatis() throws IOException {
+        Path raft = Path.of(Modules.directory("replication"), "src/main/java/io/ostraka/replication/raft");
+        Set<String> monitors = new HashSet<>();
+        for (Path file : Directories.list(raft, ".*[.]java")) {
+            Pattern.compile("synchronized \\((.*)\\) \\{")
+                    .matcher(Files.readString(file))
+                    .results()
+                    .forEach(match -> monitors.add(match.group(1)));
+        }
+        assertThat(monitors).contains("this").isSubsetOf("this", "primary", "logOrder", "installing");
+    }
+
     private static boolean isInitializedBeforeSubtypes(JavaClass type) {
         return !type.isInterface()
                 || type.getMethods().stream()
@@ -75,6 +96,9 @@ class StructureTest {
         Stream<DynamicTest> reach = Stream.of(
                         only("org.rocksdb..", "io.ostraka.storage.."),
                         only("org.apache.ratis..", "io.ostraka.replication.raft.."),
+                        only("org.apache.ratis.server.impl..", RATIS_PATCHES),
+                        only("org.apache.ratis.server.raftlog.segmented..", RATIS_PATCHES),
+                        onlyPatchesReflectOnRatis(),
                         only(
                                 "com.ibm.icu..",
                                 "io.ostraka.query.collation..",
@@ -151,6 +175,18 @@ class StructureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(library)
                 .as("only " + String.join(", ", packages) + " reach " + library);
+    }
+
+    private static ArchRule onlyPatchesReflectOnRatis() {
+        return noClasses()
+                .that()
+                .resideInAPackage("io.ostraka.replication..")
+                .and()
+                .haveNameNotMatching(RATIS_PATCHES + "[.](PrivateNames|RatisInternals)")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("java.lang.reflect..", "java.lang.invoke..")
+                .as("only RatisInternals reaches the non-public names of Ratis");
     }
 
     private static ArchRule memberIsNotAServiceLocator() {

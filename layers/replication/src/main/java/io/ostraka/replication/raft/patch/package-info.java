@@ -1,5 +1,28 @@
 /**
- * Corrections of Ratis that need its non-public names or its lock, which is the monitor of a division. {@link
- * io.ostraka.replication.raft.patch.RatisInternals} resolves all of those names at startup.
+ * Corrections of Ratis that need its non-public names or its lock, which is the monitor of a division. No other package may use
+ * either. {@link io.ostraka.replication.raft.patch.RatisInternals} resolves all of those names at startup.
+ *
+ * <p><b>When updating Ratis,</b> run this module's tests, including the long ones. The {@code *DefectsTest} classes show each
+ * defect in plain Ratis: if one fails, remove the correction that it names. Then check these assumptions in Ratis's source,
+ * because no compiler sees them:
+ *
+ * <ul>
+ *   <li>The division's monitor guards its role, term, vote, configuration and initial sync. Its election timer expires only while
+ *       {@code outstandingOp} is 0.
+ *   <li>Each check of the leader's majority calls {@code LogAppender.getFollower} first. {@code PipelinedAppender} refreshes the
+ *       follower's last reply and ends its initial sync there.
+ *   <li>Ratis ignores {@code timeoutMs} and {@code toLeader} in the header of an append. Our heartbeats use them for the election
+ *       timeout and to report an interim leader.
+ *   <li>{@code SegmentFile} and {@code LogRecovery} know the names and records of log segments. {@code TermFile}, {@code Votes}
+ *       and {@code KeptConfiguration} know {@code current/raft-meta} and {@code current/raft-meta.conf}. {@code
+ *       IncomingCheckpoint} knows the directory in which Ratis collects chunks, and {@code CheckpointChunks} their fields.
+ *   <li>Ratis reads the first election timeout again for each election, and the step-down wait both before and after it requests
+ *       the state machine. See {@code RaftConfig}.
+ *   <li>A leader's first entry is a configuration, which Ratis reports before it reports the leader as ready.
+ *   <li>A division implements {@code RaftServerAsynchronousProtocol}, and uses the writer of its term only through {@code
+ *       RaftStorageMetadataFile}.
+ *   <li>Ratis ignores a membership change of only addresses, but not one of a priority. See {@code RaftMembership} in {@code
+ *       node.set}.
+ * </ul>
  */
 package io.ostraka.replication.raft.patch;
