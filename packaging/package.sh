@@ -26,6 +26,8 @@ copy_program() {
 copy_licenses() {
   local jar directory id text
   for jar in "$target"/dependency/*.jar; do
+    # Entry names are not compressed, so this saves starting a JVM for a jar without such a file.
+    LC_ALL=C grep -aqiE 'LICEN[CS]E|NOTICE' "$jar" || continue
     directory=$stage/licenses/$(basename "$jar" .jar)
     if "$jdk/jar" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC tf "$jar" | grep -iE '(^|/)(LICEN[CS]E|NOTICE)(\.txt|\.md)?$|/licenses?/.*[^/]$' > "$target/notices"; then
       mkdir -p "$directory"

@@ -36,7 +36,7 @@ class CachedReadsTest {
         List<Past> snapshots = new ArrayList<>();
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache((seed * 10L) << 20));
                 Engine engine = Engine.open(directory, resources)) {
-            for (int round = 0; round < 80; round++) {
+            for (int round = 0; round < (Boolean.getBoolean("ostraka.long") ? 80 : 30); round++) {
                 write(engine, model, random);
                 snapshots.add(new Past(engine.read(), new TreeMap<>(model)));
                 if (snapshots.size() > 5) {

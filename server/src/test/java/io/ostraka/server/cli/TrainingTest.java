@@ -9,6 +9,7 @@ class TrainingTest {
     /** A request that fails would train the error path instead of its own. */
     @Test
     void everyRequestSucceeds() {
-        assertThat(Training.train(new Console(), round -> round <= 150)).isEmpty();
+        int rounds = Boolean.getBoolean("ostraka.long") ? 150 : 50;
+        assertThat(Training.train(new Console(), round -> round <= rounds)).isEmpty();
     }
 }

@@ -134,11 +134,6 @@ record MemberProbe(String host, BsonDocument status) {
         return BsonBoolean.TRUE.equals(status.get("locked"));
     }
 
-    /** Whether the member can count towards a write's majority, given disk space. */
-    boolean acknowledgesWrites() {
-        return !isLocked() && (state() == MemberState.SECONDARY || state() == MemberState.RECOVERING);
-    }
-
     /** Whether the member cannot win an election at present. */
     boolean isFrozen() {
         return status.getBoolean("frozen").getValue();

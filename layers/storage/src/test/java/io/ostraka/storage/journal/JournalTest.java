@@ -52,7 +52,8 @@ class JournalTest {
 
     @Test
     void reusedSegmentsReturnExactlyTheUnflushedRecords() throws IOException {
-        for (int i = 0; i < 600; i++) {
+        int records = Boolean.getBoolean("ostraka.long") ? 600 : 200;
+        for (int i = 0; i < records; i++) {
             append(random.nextInt(1 << random.nextInt(19)));
             if (random.nextInt(20) == 0) {
                 flushed = written.size() - random.nextInt(Math.min(3, written.size() - flushed));

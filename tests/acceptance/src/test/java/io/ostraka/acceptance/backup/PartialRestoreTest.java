@@ -62,7 +62,7 @@ class PartialRestoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"shard0", "config"})
+    @ValueSource(strings = "shard0")
     void itServesRoutersOnlyAfterAnOperatorRejoinsIt(String set) throws IOException {
         backUp(1);
         for (String each : SETS.subList(0, 2)) {
@@ -92,6 +92,13 @@ class PartialRestoreTest {
             }
             assertThat(collection.countDocuments()).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "config")
+    @Tag("long")
+    void aRestoredConfigServerAlsoWaitsForAnOperator(String set) throws IOException {
+        itServesRoutersOnlyAfterAnOperatorRejoinsIt(set);
     }
 
     @ParameterizedTest
@@ -141,6 +148,7 @@ class PartialRestoreTest {
     }
 
     @Test
+    @Tag("long")
     void aLateShardIsAdmittedOnlyByAConfigServerOfTheSameRestore() throws IOException {
         backUp(2);
         restoreAndStart("config", "first-config");

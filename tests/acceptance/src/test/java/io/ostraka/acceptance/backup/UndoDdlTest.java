@@ -119,6 +119,7 @@ class UndoDdlTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaSetIsRestoredToBeforeEachOperation() throws IOException {
         sharded = false;
         try (OneNode node = new OneNode(directory.resolve("source"))) {

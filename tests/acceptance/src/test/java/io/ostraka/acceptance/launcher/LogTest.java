@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ class LogTest {
     }
 
     @Test
+    @Tag("long")
     void isShownAndTurnedUpFromAShell() throws IOException {
         Clients.assumePresent();
         Clients.Ran ran = Clients.mongosh(url(), """

@@ -156,6 +156,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void filesAreReadInBothForms() throws IOException {
         Path yaml = folder.resolve("mongod.conf");
         Files.writeString(
@@ -287,8 +288,13 @@ class ProgramsTest {
     }
 
     @Test
-    void badOptionsAreSentences() throws IOException {
+    void aBadOptionExitsWithoutAStackTrace() {
         expect(2, "Did you mean --dbpath?", "mongod", "--dbpth", "x");
+    }
+
+    @Test
+    @Tag("long")
+    void badOptionsAreSentences() throws IOException {
         expect(2, "security.keyFile is required", "mongod", "--auth", "--replSet", "rs");
         expect(2, "--tlsMode requires --tlsCertificateKeyFile", "mongod", "--tlsMode", "requireTLS");
         expect(2, "The key file k must be an existing file", "mongod", "--keyFile", "k");
@@ -324,6 +330,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void aPortOrFolderInUseIsSaid() throws IOException {
         try (ChildProcess first = server("mongod", "--dbpath", made("used").toString(), "--port", "0")) {
             expect(
@@ -348,6 +355,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterIsFoundAgainElsewhere() throws IOException {
         Path data = folder.resolve("cluster");
         int port = ChildProcess.freePorts(10);

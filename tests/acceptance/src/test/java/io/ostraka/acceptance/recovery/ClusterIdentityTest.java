@@ -112,6 +112,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void aRecoveredCopyOfTheOnlyMemberIsDetachedAtTheOriginalAddress() throws IOException {
         start(1, 1);
         Node original = shard.getFirst();
@@ -297,6 +298,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void aShardIgnoresEmptiedConfigServers() throws IOException {
         start(1, 1);
         new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
@@ -312,6 +314,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void aConfigServerThatMissedAPlacementChangeRejoinsOnlyByForce() {
         start(1, 1);
         Path image = LocalMembers.crashImage(config.getFirst().process(), root.resolve("copy"));
@@ -327,6 +330,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void aShardAtAnothersAddressDoesNotAnswerForIt() {
         start(1, 1);
         Node other = members.start(Kind.SHARD, root.resolve("other"), ChildProcess.freePorts(1), "other");

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,7 @@ class DamageMatrixTest {
     private List<String> expected;
 
     @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    @CsvSource({"false, true", "true, false"})
     void dataIsCompleteOrTheErrorNamesTheFile(boolean raft, boolean crashed) throws IOException {
         Path image = image(raft, crashed);
         List<Case> cases = new ArrayList<>();
@@ -85,6 +86,13 @@ class DamageMatrixTest {
             }
         }
         all.assertAll();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, true"})
+    @Tag("long")
+    void dataOfTheOtherImagesIsCompleteOrTheErrorNamesTheFile(boolean raft, boolean crashed) throws IOException {
+        dataIsCompleteOrTheErrorNamesTheFile(raft, crashed);
     }
 
     /** A member cannot know the number in the name of a file that it has lost. */

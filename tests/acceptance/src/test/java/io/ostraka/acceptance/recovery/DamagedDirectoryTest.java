@@ -76,6 +76,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    @Tag("long")
     void aLostStoreIsRebuiltFromTheRaftLogOrReported() throws IOException {
         Path image = crashImage(true);
         Directories.delete(image.resolve("db"));

@@ -134,7 +134,7 @@ class DiskSpaceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, true", "1, false", "2, true"})
+    @CsvSource("2, true")
     void deletedDataLeavesAFullDisk(int size, boolean drop) {
         List<Node> nodes = members.replicaSet(Kind.ALONE, root, size);
         MongoCollection<Document> data =
@@ -158,6 +158,13 @@ class DiskSpaceTest {
         // The oplog keeps its copy of the documents.
         nodes.forEach(node -> Awaiting.await(() -> tableBytes(node).orElse(Long.MAX_VALUE) < 14_000_000));
         assertThat(data.countDocuments()).isEqualTo(drop ? 0 : 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false"})
+    @Tag("long")
+    void deletedDataLeavesTheFullDiskOfASingleMember(int size, boolean drop) {
+        deletedDataLeavesAFullDisk(size, drop);
     }
 
     @ParameterizedTest
@@ -260,6 +267,7 @@ class DiskSpaceTest {
     }
 
     @Test
+    @Tag("long")
     void overwrittenDataLeavesAFullDisk() {
         Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
         data(node.client()).insertMany(documents(0, 20, 60_000));

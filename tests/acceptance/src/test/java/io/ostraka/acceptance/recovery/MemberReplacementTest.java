@@ -381,6 +381,7 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
     void aWholeClusterMovesToNewAddresses() {
         List<Node> config = members.replicaSet(Kind.CONFIG, root.resolve("config"), 2);
         List<Node> shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), 3);
@@ -433,6 +434,7 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
     void statusAndAForcedReconfigurationReportWhyAMemberIsUnreachable() {
         List<Node> nodes = start(2);
         nodes.getLast()

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ class ServerProcessTest {
     Path root;
 
     @ParameterizedTest
-    @CsvSource({"find, 20", "insert, 5"})
+    @CsvSource("find, 20")
     void otherClientsAreServedWhileEndlessOperationsRun(String command, int count) throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (ExecutorService queries = Executors.newCachedThreadPool();
@@ -72,6 +73,13 @@ class ServerProcessTest {
                 socket.close();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource("insert, 5")
+    @Tag("long")
+    void otherClientsAreServedWhileEndlessWritesRun(String command, int count) throws IOException {
+        otherClientsAreServedWhileEndlessOperationsRun(command, count);
     }
 
     @Test

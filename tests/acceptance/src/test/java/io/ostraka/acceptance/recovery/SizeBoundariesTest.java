@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +92,7 @@ class SizeBoundariesTest {
         MongoCollection<Document> documents =
                 cluster.client().getDatabase("batchSizes").getCollection("c");
         for (int count : IntStream.of(64, 100, 101, 128, 256, 1_000, 1_024, 10_000)
+                .limit(TestSize.of(7, 8))
                 .flatMap(limit -> IntStream.of(limit - 1, limit, limit + 1))
                 .toArray()) {
             documents.insertMany(IntStream.range(0, count)

@@ -46,7 +46,7 @@ class StoredDataTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
+    @ValueSource(ints = 1)
     void format1OpensWholeAndKeepsItsHashes(int members) throws IOException {
         unzip("format1-members" + members + ".zip");
         ClusterSettings settings =
@@ -87,6 +87,13 @@ class StoredDataTest {
             Format1Data.assertDocumentKeys(client.getDatabase("old").getCollection("sharded"));
             assertThat(new Admin(client).row("old.sharded")).containsEntry("hashVersion", 3);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = 3)
+    @Tag("long")
+    void format1OfAReplicaSetOpensWhole(int members) throws IOException {
+        format1OpensWholeAndKeepsItsHashes(members);
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -288,7 +289,7 @@ class AdviceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {4, 12})
+    @ValueSource(ints = 4)
     void hashesAnOrderNumberThatACopiedDateHides(int lines) throws IOException {
         int orders = DOCUMENTS / lines;
         LabRun run = analyze(
@@ -298,6 +299,13 @@ class AdviceTest {
         assertThat(run.bestKey()).startsWith("{no: 'hashed'");
         assertThat(run.problems(run.bestKey())).doesNotContain("hot shard");
         assertThat(run.out()).contains("it makes a hot shard if no rises");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = 12)
+    @Tag("long")
+    void hashesAnOrderNumberOfLongerOrders(int lines) throws IOException {
+        hashesAnOrderNumberThatACopiedDateHides(lines);
     }
 
     @Test

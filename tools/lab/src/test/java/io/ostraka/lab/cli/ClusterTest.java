@@ -68,6 +68,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aRisingKeyStaysHotWhenTheObservedInsertsAreMuchOfTheCollection() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
@@ -272,6 +273,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void learnsTheOrderFromRealInsertsAndTheSizeFromTheCluster() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
