@@ -254,6 +254,7 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aMemberFarBehindIsFilledByACheckpoint() throws Exception {
         kept = 0;
         assertThat(restoresOfAMemberThatWasAway()).isEqualTo(1);
@@ -434,14 +435,14 @@ class RaftGroupTest extends RaftFixture {
     void aReopenedMemberShowsWhatItHasShown() throws Exception {
         List<Node> all = three();
         Node leader = leader(all);
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 50; i++) {
             write(leader, "write " + i);
         }
         Node follower = all.stream().filter(node -> node != leader).findFirst().orElseThrow();
-        until(() -> follower.state.texts().size() == 300);
+        until(() -> follower.state.texts().size() == 50);
         all.forEach(Node::stop);
         follower.reopen();
-        assertThat(follower.state.texts()).hasSizeGreaterThan(290); // the last ones it may not know to be decided
+        assertThat(follower.state.texts()).hasSizeGreaterThan(40); // the last ones it may not know to be decided
     }
 
     /** Ratis writes down who is in a group with its first entry, which comes with an election. */

@@ -230,6 +230,7 @@ class ReplicaSetTest {
 
     /** As the manual has it: the member comes back elsewhere, and a reconfiguration says where. */
     @Test
+    @Tag("long")
     void aMemberMovesToAnotherAddress() {
         try (Members members = new Members(folder, 3)) {
             members.initiate(0, 1, 2);
@@ -360,6 +361,7 @@ class ReplicaSetTest {
     }
 
     @Test
+    @Tag("long")
     void aPlannedStepDownIsSeenByNobody() {
         try (Members members = new Members(folder, 3)) {
             members.initiate(0, 1, 2);
