@@ -16,8 +16,10 @@ import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operations;
@@ -191,14 +193,14 @@ class CommonCommandsTest {
 
     @Test
     void waitingForMemoryCountsTowardsMaxTimeMS() {
-        MemoryBudget budget = new MemoryBudget(2 << 20);
-        try (MemoryBudget.Reservation full = budget.open(MemoryBudget.Use.PARSED);
-                RequestMemory memory = new RequestMemory(budget, Clock.SYSTEM)) {
-            assertThat(full.tryGrowTo(budget.limit(MemoryBudget.Use.PARSED))).isTrue();
+        MemoryPool budget = new MemoryPool(2 << 20);
+        try (MemoryAccount full = new MemoryAccount(budget, Ceiling.CLIENT);
+                MemoryAccount memory = new MemoryAccount(budget, Ceiling.CLIENT)) {
+            full.hold(MemoryUse.PARSED, 3 << 20);
             String large = "{ping: 1, comment: [%s0], maxTimeMS: 5, $db: 'admin'}".formatted("0, ".repeat(3_000));
             assertThat(memory.<Integer, RuntimeException>call(() -> code(large)))
                     .isEqualTo(50);
-            assertThat(memory.query().admissionNanos()).isPositive();
+            assertThat(memory.admission().waitedNanos()).isPositive();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.ostraka.query;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class TestRun {
     }
 
     /** A context with the default limits and its own memory budget. */
-    public static RunContext within(MemoryBudget budget) {
+    public static RunContext within(MemoryPool budget) {
         QueryLimits limits = QueryLimits.DEFAULT;
         return new RunContext(
                 NOW,

@@ -82,7 +82,9 @@ public final class LocalGroup implements ReplicaGroup {
                     pending.bytes(), limits.proposalBytes()));
         }
         if (queue.isFull(pending)) {
-            return refused(TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for the disk. Retry later."));
+            return refused(TEMPORARILY_UNAVAILABLE
+                    .because("Too many writes are waiting for the disk. Retry later.")
+                    .asOverload());
         }
         synchronized (this) {
             if (closed || under.isOver() || leadership.get() != under) {

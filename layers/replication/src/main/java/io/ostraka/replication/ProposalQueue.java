@@ -1,6 +1,6 @@
 package io.ostraka.replication;
 
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,7 +59,7 @@ public final class ProposalQueue {
         return queue.size() >= limits.waitingProposals()
                 || (queuedBytes.get() > 0
                         && queuedBytes.get() + next.bytes()
-                                > Math.max(8L * limits.batchBytes(), MemoryBudget.HEAP.capacity() / 2));
+                                > Math.max(8L * limits.batchBytes(), MemoryPool.HEAP.capacity() / 2));
     }
 
     public void add(Pending pending) {

@@ -1,7 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.ToIntFunction;
@@ -29,13 +29,13 @@ final class ValueReader {
         int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS) * SLOT_SPACING;
         byte[] buffer = buffers.getAndSet(slot, null);
         if (buffer == null) {
-            buffer = new byte[RequestMemory.EXEMPT_BYTES];
+            buffer = new byte[MemoryAccount.EXEMPT_BYTES];
         }
         int size = source.applyAsInt(buffer);
         byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
         buffers.setRelease(slot, buffer);
         if (size > buffer.length) {
-            RequestMemory.current().reserveDocument(size);
+            MemoryAccount.current().holdDocument(size);
             value = new byte[size];
             Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");
         }

@@ -1,7 +1,9 @@
 package io.ostraka.command.admin;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -35,16 +37,24 @@ final class ProcessMemory {
 
     /** The {@code memoryBudget} section of {@code serverStatus}. */
     static BsonDocument budget() {
-        MemoryBudget budget = MemoryBudget.HEAP;
-        BsonDocument section = new BsonDocument("limitBytes", new BsonInt64(budget.capacity()));
-        for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
-            section.put(
-                    use.label(),
-                    new BsonDocument("reservedBytes", new BsonInt64(budget.reserved(use)))
-                            .append("limitBytes", new BsonInt64(budget.limit(use)))
-                            .append("waiting", new BsonInt32(budget.waiting(use))));
+        MemoryPool pool = MemoryPool.HEAP;
+        BsonDocument section = new BsonDocument("limitBytes", new BsonInt64(pool.capacity()));
+        for (MemoryUse use : MemoryUse.values()) {
+            section.put(use.label(), row(pool, pool.reserved(use), pool.waiting(use)));
         }
+        long queued = pool.reserved(Ceiling.CLIENT_MESSAGE) + pool.reserved(Ceiling.CLUSTER_MESSAGE);
+        section.put("readAheadRequests", row(pool, queued, 0));
+        section.put("overflow", row(pool, pool.exceedingBytes(), 0));
+        // Released fields to which nothing is charged any more.
+        section.put("lockHolderDocuments", row(pool, 0, 0));
+        section.put("stalledWriterDocuments", row(pool, 0, 0));
         return section;
+    }
+
+    private static BsonDocument row(MemoryPool pool, long reservedBytes, int waiting) {
+        return new BsonDocument("reservedBytes", new BsonInt64(reservedBytes))
+                .append("limitBytes", new BsonInt64(pool.capacity()))
+                .append("waiting", new BsonInt32(waiting));
     }
 
     static long machineMegabytes() {

@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +44,9 @@ public final class BatchReply {
 
     private int count;
     private int bytes;
+    private int lastSize;
     private int maxBytes = MAX_BYTES;
-    private RequestMemory memory;
+    private MemoryAccount memory;
     private boolean last;
 
     private BatchReply(String field, String namespace, int maxDocuments) {
@@ -81,9 +82,17 @@ public final class BatchReply {
         return this;
     }
 
+    /** Whether the cursor should not read ahead, because it would keep a large document while memory is short. */
+    public boolean endsEarly() {
+        return lastSize > ROUTED_BYTES
+                && memory != null
+                && !last
+                && !memory.pool().hasSpare(0);
+    }
+
     /** Whether no further document is wanted. */
     public boolean isFull() {
-        return count >= maxDocuments || bytes >= maxBytes;
+        return count >= maxDocuments || bytes >= maxBytes || endsEarly();
     }
 
     /**
@@ -96,8 +105,8 @@ public final class BatchReply {
         }
         if (count > 0 && memory != null) {
             if (last) {
-                memory.reserveReply(bytes + document.size());
-            } else if (!memory.tryReserveReply(bytes + document.size())) {
+                memory.holdReply(bytes + document.size());
+            } else if (!memory.tryHoldReply(bytes + document.size())) {
                 return false;
             }
         }
@@ -118,6 +127,7 @@ public final class BatchReply {
             reply.put(Integer.toString(count), document);
         }
         count++;
+        lastSize = document.size();
         bytes += document.size() + ELEMENT_BYTES;
         return true;
     }

@@ -1,14 +1,16 @@
 package io.ostraka.command.cursor;
 
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.User;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Charges idle cursors to the memory budget. The last quarter of their memory and of their number is kept for users who
+ * Charges idle cursors to the memory pool. The last quarter of their memory and of their number is kept for users who
  * hold little, so that one user cannot prevent the others from opening cursors. Thread-safe.
  */
 @NullMarked
@@ -21,20 +23,21 @@ final class CursorMemory {
 
     private record Total(long bytes, int cursors) {}
 
-    private final MemoryBudget budget;
+    private final MemoryPool pool;
     private final int maxCursors;
     private final Map<String, Total> byUser = new HashMap<>();
     private int cursors;
 
-    CursorMemory(MemoryBudget budget, int maxCursors) {
-        this.budget = budget;
+    CursorMemory(MemoryPool pool, int maxCursors) {
+        this.pool = pool;
         this.maxCursors = maxCursors;
     }
 
     /** One cursor's charge. */
     final class Charge implements AutoCloseable {
-        private final MemoryBudget.Reservation reservation = budget.open(MemoryBudget.Use.RETAINED);
+        private final MemoryAccount account = new MemoryAccount(pool, Ceiling.IDLE);
         private final String user;
+        private long held;
 
         Charge(User owner) {
             user = owner.effective()
@@ -42,25 +45,26 @@ final class CursorMemory {
                     .orElse("");
         }
 
-        /** Sets the charge, or throws ExceededMemoryLimit. Idle cursors may stay for minutes, so this does not wait. */
+        /** Sets the charge, or throws ExceededMemoryLimit. */
         void resize(long bytes) {
             synchronized (CursorMemory.this) {
-                int opened = Long.signum(bytes) - Long.signum(reservation.bytes());
-                long more = bytes - reservation.bytes();
+                int opened = Long.signum(bytes) - Long.signum(held);
+                long more = bytes - held;
                 Total before = byUser.getOrDefault(user, new Total(0, 0));
                 Total after = new Total(before.bytes() + more, before.cursors() + opened);
-                if (more > 0 && !(isFair(bytes, opened, after) && reservation.tryGrowWithinShare(bytes))) {
-                    throw RequestMemory.exhausted("keep a cursor", bytes);
+                if (more > 0 && !isFair(bytes, opened, after)) {
+                    throw MemoryAccount.overloaded(MemoryUse.RETAINED, bytes);
                 }
-                reservation.shrinkTo(bytes);
+                account.add(MemoryUse.RETAINED, more);
+                held = bytes;
                 cursors += opened;
                 byUser.compute(user, (_, _) -> after.cursors() == 0 ? null : after);
             }
         }
 
         private boolean isFair(long bytes, int opened, Total total) {
-            long limit = budget.limit(MemoryBudget.Use.RETAINED);
-            long others = budget.reserved(MemoryBudget.Use.RETAINED) - reservation.bytes();
+            long limit = pool.limit(Ceiling.IDLE);
+            long others = pool.reserved(Ceiling.IDLE) - held;
             boolean scarce = others > 0 && others + bytes > limit - limit / RESERVE_DIVISOR;
             if (user.isEmpty()) {
                 return !scarce || bytes <= SMALL_CURSOR_BYTES;

@@ -8,8 +8,10 @@ import static io.ostraka.core.error.ErrorCode.RESOURCE_EXHAUSTED;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
+import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -54,7 +56,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
     public CursorRegistry(Limits limits, Clock clock, Ids ids) {
         this.limits = limits;
-        charges = new CursorMemory(MemoryBudget.HEAP, limits.maxOpen());
+        charges = new CursorMemory(MemoryPool.HEAP, limits.maxOpen());
         idle = limits.idle();
         this.clock = clock;
         this.ids = ids;
@@ -117,7 +119,9 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
                     namespace, entry.namespace);
         }
         entry.checkSession(id, operation);
+        operation.memory().expect(entry.workingBytes);
         entry.take(id, operation);
+        operation.writes().markUnrepeatable();
         boolean ended = true;
         try {
             BatchReply batch = BatchReply.next(namespace, maxDocuments).chargedTo(operation, false);
@@ -241,6 +245,9 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private long queryBytes;
         private long expandedBytes;
 
+        /** The most that its batches have needed for documents. A batch without large ones resets it. */
+        private volatile long workingBytes;
+
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
             owner = opener.client();
             memory = charges.new Charge(owner.user());
@@ -254,10 +261,12 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
         /** Charges what the cursor holds between requests, including its first and its latest request. */
         void reserveBuffers(Operation latest) {
-            QueryMemory query = latest.memory().query();
-            long requestBytes = latest.request().array().length + query.retainedRequestBytes();
-            queryBytes += query.operatorBytes();
-            expandedBytes = Math.max(expandedBytes, query.expandedBytes());
+            MemoryAccount request = latest.memory();
+            long requestBytes = latest.request().array().length + ParsedSize.retained(request.parsedBytes());
+            queryBytes += request.held(MemoryUse.OPERATORS) - request.expandedBytes();
+            expandedBytes = Math.max(expandedBytes, request.expandedBytes());
+            long used = request.held(MemoryUse.DOCUMENTS) + request.held(MemoryUse.DECODED);
+            workingBytes = used == 0 ? 0 : Math.max(workingBytes, used);
             long fixedBytes = BASE_BYTES + Math.max(0, queryBytes) + expandedBytes + requestBytes;
             if (user == null) {
                 queryBytes += requestBytes;

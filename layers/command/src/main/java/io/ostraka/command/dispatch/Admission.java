@@ -2,6 +2,7 @@ package io.ostraka.command.dispatch;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.operation.Deadline;
@@ -85,8 +86,12 @@ public final class Admission {
         try {
             while (!permits.tryAcquire(deadline.atMost(KILL_CHECK_MILLIS).nanosLeft(), TimeUnit.NANOSECONDS)) {
                 if (deadline.hasPassed()) {
-                    throw MAX_TIME_MS_EXPIRED.because(
-                            "Timed out waiting for admission: too many operations are running. Retry later.");
+                    throw operation.deadline().hasPassed()
+                            ? MAX_TIME_MS_EXPIRED.because("operation exceeded time limit while waiting for admission")
+                            : TEMPORARILY_UNAVAILABLE
+                                    .because(
+                                            "Timed out waiting for admission: too many operations are running. Retry later.")
+                                    .asOverload();
                 }
                 operation.checkNotCanceled();
             }

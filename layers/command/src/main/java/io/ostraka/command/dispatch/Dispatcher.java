@@ -6,22 +6,24 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.memory.DecodeSlots;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryAdmission;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.auth.ClusterTimeSigner;
 import io.ostraka.wire.message.ClusterProtocol;
@@ -51,6 +53,9 @@ public final class Dispatcher {
     /** How far ahead a client's {@code $clusterTime} may be: a year, as in MongoDB. */
     private static final long DRIFT_SECONDS = 365L * 24 * 3_600;
 
+    /** The parsed size of a driver's handshake, which is never charged. */
+    private static final long HANDSHAKE_BYTES = 48 << 10;
+
     private static final int ADDED_BYTES = 192;
 
     /** Commands with a read concern. */
@@ -72,7 +77,6 @@ public final class Dispatcher {
     private final AccessControl access;
     private final ClusterTimeSource time;
     private final Clock clock;
-    private final DecodeSlots decodeSlots;
     private final Operations operations;
     private final OpCounters counters = new OpCounters();
     private final SlowOperations slow;
@@ -113,7 +117,6 @@ public final class Dispatcher {
         this.access = access;
         this.time = time;
         this.clock = clock;
-        decodeSlots = new DecodeSlots(MemoryBudget.HEAP, clock);
         this.operations = operations;
         this.slow = slow;
         this.admission = admission;
@@ -214,7 +217,7 @@ public final class Dispatcher {
 
     private RawDocument runOrThrow(
             Message received, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
-        reserveParsed(received, client);
+        admit(received, client, killed);
         // Forwarding and the audit log use only the body, and must see the request that was authorized.
         Message message = client.ofCluster() ? received : received.withSequencesInBody(BATCH_FIELDS);
         RawDocument sent = message.body();
@@ -234,41 +237,53 @@ public final class Dispatcher {
     }
 
     /** Runs before anything is decoded. The server builds internal commands itself, in batches of bounded size. */
-    private void reserveParsed(Message message, Client client) {
+    private void admit(Message message, Client client, CompletableFuture<CommandException> killed) {
         Optional<Command<?>> command = table.find(String.valueOf(message.body().firstName()));
-        if (client.ofCluster() && command.isPresent() && command.get().needs().internal()) {
-            return;
-        }
-        long bytes = RequestSize.of(command.map(Command::name).orElse(""), message);
-        QueryMemory memory = QueryMemory.current();
+        String name = command.map(Command::name).orElse("");
+        boolean internal = client.ofCluster()
+                && command.isPresent()
+                && command.get().needs().internal();
+        long parsedBytes = internal ? 0 : RequestSize.of(name, message);
+        MemoryAdmission memory = MemoryAccount.current().admission();
         if (access.awaitsLogin(client)) {
-            memory.reserveParsed(MemoryBudget.Use.UNAUTHENTICATED, bytes, () -> false, clock, 0);
+            long charged = parsedBytes > HANDSHAKE_BYTES ? parsedBytes : 0;
+            memory.start(Ceiling.LOGIN, MemoryUse.UNAUTHENTICATED, charged, clock, (_, _) -> {});
             return;
         }
-        RawCursor limit = message.body().find("maxTimeMS");
-        Deadline deadline = deadline(
-                limit != null && limit.isNumber()
-                        ? Math.min(Integer.MAX_VALUE, limit.value().asNumber().longValue())
-                        : 0);
-        try {
-            memory.reserveParsed(
-                    client.ofCluster() ? MemoryBudget.Use.PARSED_CLUSTER : MemoryBudget.Use.PARSED,
-                    bytes,
-                    message::isInTransaction,
-                    clock,
-                    Math.min(deadline.nanosLeft(), RequestMemory.WAIT_TIMEOUT_NANOS));
-        } catch (CommandException e) {
-            throw deadline.hasPassed()
-                    ? ErrorCode.MAX_TIME_MS_EXPIRED.because("operation exceeded time limit while waiting for memory")
-                    : e;
-        }
+        memory.start(
+                Ceiling.ofWork(client.ofCluster(), internal || message.isInTransaction()),
+                client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED,
+                parsedBytes,
+                clock,
+                (admitted, nanos) ->
+                        queued(name, message.body(), client, killed).waitFor(admitted, nanos));
+    }
+
+    /** Represents a request that has not been parsed yet, so that its time limit and cancellation end its wait. */
+    private Operation queued(String name, RawDocument body, Client client, CompletableFuture<CommandException> killed) {
+        RawCursor limit = body.find("maxTimeMS");
+        long millis = limit != null && limit.isNumber()
+                ? Math.min(Integer.MAX_VALUE, limit.value().asNumber().longValue())
+                : 0;
+        return new Operation(
+                0,
+                client,
+                name,
+                RawDocument.EMPTY,
+                Operation.Options.of("admin"),
+                deadline(millis),
+                clock.nanos(),
+                killed,
+                new OperationWrites());
     }
 
     private Deadline deadline(long maxTimeMillis) {
         Deadline fromNow = Deadline.in(clock, maxTimeMillis);
         return fromNow.isNever()
                 ? fromNow
-                : new Deadline(clock, fromNow.atNanos() - QueryMemory.current().admissionNanos());
+                : new Deadline(
+                        clock,
+                        fromNow.atNanos() - MemoryAccount.current().admission().waitedNanos());
     }
 
     private RawDocument runAuthorized(
@@ -459,8 +474,6 @@ public final class Dispatcher {
         fields.refuseUnknown();
         // The maxTimeMS of a getMore is the time to wait for new data.
         Operation waiter = command.name().equals("getMore") ? operation.unhurried() : operation;
-        operation.memory().interruptWith(waiter::checkAlive);
-        operation.memory().query().interruptWith(waiter::checkAlive);
         operations.begin(operation);
         Optional<RawDocument> reply = Optional.empty();
         Optional<CommandException> error = Optional.empty();
@@ -468,7 +481,7 @@ public final class Dispatcher {
             RawDocument answer = admission.run(command.needs().kind(), waiter, () -> {
                 waiter.checkAlive();
                 WriteBlock.check(rules, command, operation);
-                return operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
+                return Cancellation.checkedBy(waiter::checkAlive, () -> execute(command, request, operation, waiter));
             });
             reply = Optional.of(answer);
             counters.work().succeeded(operation, answer);
@@ -497,6 +510,20 @@ public final class Dispatcher {
             timer.finished(operation, namespace, fields, took);
             if (!access.awaitsLogin(operation.client())) {
                 slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
+            }
+        }
+    }
+
+    private static <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
+        boolean endsTransaction = ENDS.contains(command.name());
+        Supplier<RawDocument> run = () -> command.run(request, operation);
+        try {
+            return waiter.repeatIfRefused(
+                    () -> operation.isRepeatable() || (endsTransaction && !operation.hasProposed()),
+                    command.needs().internal() ? run : () -> Decoding.guarded(operation.memory()::holdDecoded, run));
+        } finally {
+            if (operation.isInTransaction()) {
+                operation.writes().markUnrepeatable();
             }
         }
     }

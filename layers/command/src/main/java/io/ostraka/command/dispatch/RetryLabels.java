@@ -101,7 +101,7 @@ public final class RetryLabels {
     /** Labels the error of a request, wherever it was raised. */
     static CommandException on(
             CommandException failed, RawDocument request, boolean changeStream, OperationWrites writes) {
-        CommandException labelled = failed;
+        CommandException labelled = failed.isOverload() ? onOverload(failed, request, changeStream, writes) : failed;
         for (String label : of(failed.code(), request, changeStream)) {
             labelled = labelled.labelled(label);
             if (label.equals(RETRYABLE) && request.find("autocommit") == null && !writes.hasProposed()) {
@@ -109,6 +109,19 @@ public final class RetryLabels {
             }
         }
         return labelled;
+    }
+
+    /** Decides anew for a shard's error, because other shards may have done their part. */
+    private static CommandException onOverload(
+            CommandException failed, RawDocument request, boolean changeStream, OperationWrites writes) {
+        if (writes.isRepeatable(request.find("txnNumber") != null)) {
+            return failed.labelled(CommandException.REPEATABLE_LABEL);
+        }
+        CommandException unrepeatable = failed.unlabelled(CommandException.REPEATABLE_LABEL);
+        if (request.find("autocommit") != null && !ENDS.contains(request.firstName())) {
+            return unrepeatable.labelled(TRANSIENT);
+        }
+        return changeStream ? unrepeatable.labelled(RESUMABLE) : unrepeatable;
     }
 
     /** Whether a router handles this error by sending the statement to other shards. */

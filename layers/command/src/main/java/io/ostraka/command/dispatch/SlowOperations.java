@@ -2,7 +2,7 @@ package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Operation;
 import java.util.Map;
@@ -86,10 +86,10 @@ public final class SlowOperations {
                     .filter(entry -> !entry.getKey().equals(database))
                     .mapToLong(entry -> heapBytes(entry.getValue()))
                     .sum();
-            if (others + heapBytes(settings) > MemoryBudget.HEAP.cacheBytes()) {
+            if (others + heapBytes(settings) > MemoryPool.HEAP.cacheBytes()) {
                 throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                         "The profiler settings of all databases would use more than %d bytes. Remove or shorten some filters.",
-                        MemoryBudget.HEAP.cacheBytes());
+                        MemoryPool.HEAP.cacheBytes());
             }
             profiled.put(database, settings);
         }

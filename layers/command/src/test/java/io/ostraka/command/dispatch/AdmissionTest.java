@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -51,12 +54,14 @@ class AdmissionTest {
 
     @Test
     void admitsOthersDuringAWaitForMemory() {
-        MemoryBudget budget = new MemoryBudget(100);
-        try (var held = budget.open(MemoryBudget.Use.DOCUMENTS);
-                var wanted = budget.open(MemoryBudget.Use.DOCUMENTS)) {
-            assertThat(held.tryGrowTo(50)).isTrue();
+        MemoryPool pool = new MemoryPool(10 << 20);
+        try (MemoryAccount held = new MemoryAccount(pool, Ceiling.CLIENT);
+                MemoryAccount wanted = new MemoryAccount(pool, Ceiling.CLIENT)) {
+            held.hold(MemoryUse.DOCUMENTS, 5 << 20);
             assertAdmitsDuring(
-                    operation -> wanted.growTo(50, Clock.SYSTEM, Long.MAX_VALUE, operation::checkAlive), held::close);
+                    operation -> wanted.admission()
+                            .start(Ceiling.CLIENT, MemoryUse.PARSED, 5 << 20, Clock.SYSTEM, operation::waitFor),
+                    held::close);
         }
     }
 

@@ -19,7 +19,7 @@ public final class Decoding {
 
     private Decoding() {}
 
-    /** Runs work on this thread. The guard receives the heap size of each large value, and may wait or throw. */
+    /** Runs work on this thread. The guard receives the heap size of each large value, and may throw. */
     public static <T> T guarded(LongConsumer guard, Supplier<T> work) {
         return ScopedValue.where(GUARD, guard).call(work::get);
     }

@@ -17,6 +17,11 @@ public final class CommandException extends RuntimeException {
 
     private static final int MAX_MESSAGE_LENGTH = 8_192;
 
+    /** Beside the label of an overload, tells drivers that the command can be sent again. */
+    public static final String REPEATABLE_LABEL = "RetryableError";
+
+    private static final String OVERLOAD_LABEL = "SystemOverloadedError";
+
     private final ErrorCode code;
     private final int number;
     private final transient BsonDocument extra;
@@ -89,6 +94,21 @@ public final class CommandException extends RuntimeException {
             all.add(label);
         }
         return new CommandException(code, number, getMessage(), extra, all, this);
+    }
+
+    /** Marks an error that has passing overload as its cause, so that drivers back off. */
+    public CommandException asOverload() {
+        return labelled(OVERLOAD_LABEL);
+    }
+
+    public boolean isOverload() {
+        return labels.contains(OVERLOAD_LABEL);
+    }
+
+    /** Returns this error without a label. */
+    public CommandException unlabelled(String label) {
+        List<String> rest = new ArrayList<>(labels);
+        return rest.remove(label) ? new CommandException(code, number, getMessage(), extra, rest, this) : this;
     }
 
     /** The reply's body, without {@code $clusterTime} and {@code operationTime}. */

@@ -1,6 +1,7 @@
 package io.ostraka.core.memory;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Cancellation;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ExpansionMeter {
     private static final long STEP_BYTES = 1 << 20;
-    private static final long MAX_BYTES = MemoryBudget.HEAP.limit(MemoryBudget.Use.OPERATORS);
+    private static final long MAX_BYTES = MemoryPool.HEAP.maxQueryBytes();
 
     private long bytes;
     private long chargedBytes;
@@ -24,8 +25,8 @@ public final class ExpansionMeter {
                         "A geometry, a collation key or the index keys of one document need more than %d bytes of memory. Split the value, or give the server a larger heap.",
                         MAX_BYTES);
             }
-            QueryMemory.current().checkInterrupted();
-            QueryMemory.current().holdExpansion(bytes);
+            Cancellation.check();
+            MemoryAccount.current().holdExpansion(bytes);
             chargedBytes = bytes;
         }
     }

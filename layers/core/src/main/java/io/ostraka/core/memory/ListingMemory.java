@@ -8,22 +8,20 @@ import org.jspecify.annotations.NullMarked;
 public final class ListingMemory implements AutoCloseable {
     private static final long ROW_OVERHEAD_BYTES = 64;
 
-    private final QueryMemory memory = QueryMemory.current();
+    private final MemoryAccount memory = MemoryAccount.current();
     private long bytes;
 
     /** Counts a row and returns it. Throws ExceededMemoryLimit if it does not fit. */
     public RawDocument hold(RawDocument row) {
         long more = row.size() + ROW_OVERHEAD_BYTES;
-        if (!memory.tryAdd(more)) {
-            throw RequestMemory.exhausted("build a listing", bytes + more);
-        }
+        memory.add(MemoryUse.OPERATORS, more);
         bytes += more;
         return row;
     }
 
     @Override
     public void close() {
-        var _ = memory.tryAdd(-bytes);
+        memory.add(MemoryUse.OPERATORS, -bytes);
         bytes = 0;
     }
 }

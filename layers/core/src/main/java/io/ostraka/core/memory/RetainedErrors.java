@@ -14,7 +14,7 @@ public final class RetainedErrors {
     private static final long MAX_ENCODED_BYTES = 30 << 20;
 
     /** A router decodes a shard's reply. */
-    private static final long MAX_DECODED_BYTES = MemoryBudget.HEAP.capacity() / 2;
+    private static final long MAX_DECODED_BYTES = MemoryPool.HEAP.capacity() / 2;
 
     private long encodedBytes;
     private long decodedBytes;
@@ -25,7 +25,7 @@ public final class RetainedErrors {
     /** Encodes an error of this thread's request. Past the limits, it loses its message and the values that it quotes. */
     public static RawDocument encode(BsonDocument error) {
         RawDocument whole = RawDocument.of(error);
-        RequestMemory request = RequestMemory.current();
+        MemoryAccount request = MemoryAccount.current();
         return request.errors().tryAdd(whole, request) ? whole : shorten(whole);
     }
 
@@ -33,8 +33,8 @@ public final class RetainedErrors {
      * Applies the limits to a shard's reply as it arrives, so that a router never holds the full errors of every shard. The
      * reply's first error stays whole, because it may be the first of the batch.
      */
-    public static RawDocument limitReply(RawDocument reply, RequestMemory request) {
-        if (reply.size() <= RequestMemory.EXEMPT_BYTES || reply.find("writeErrors") == null) {
+    public static RawDocument limitReply(RawDocument reply, MemoryAccount request) {
+        if (reply.size() <= MemoryAccount.EXEMPT_BYTES || reply.find("writeErrors") == null) {
             return reply;
         }
         RawBuilder limited = new RawBuilder();
@@ -65,8 +65,8 @@ public final class RetainedErrors {
         return shortened.build().compact();
     }
 
-    private synchronized boolean tryAdd(RawDocument error, RequestMemory request) {
-        if (!request.query().isCharged()) {
+    private synchronized boolean tryAdd(RawDocument error, MemoryAccount request) {
+        if (!request.isCharged()) {
             return true;
         }
         if (full) {
@@ -77,10 +77,10 @@ public final class RetainedErrors {
         for (RawCursor field = error.cursor(); field.next(); ) {
             decodedBytes += isDetail(field) ? Decoding.heapBytes(field) : 0;
         }
-        long charged = encodedBytes + decodedBytes / RequestMemory.COPIES;
+        long charged = encodedBytes + decodedBytes / MemoryAccount.COPIES;
         full = encodedBytes > MAX_ENCODED_BYTES
                 || decodedBytes > MAX_DECODED_BYTES
-                || (encodedBytes > RequestMemory.EXEMPT_BYTES && !request.tryReserveReply((int) charged));
+                || (encodedBytes > MemoryAccount.EXEMPT_BYTES && !request.tryHoldReply((int) charged));
         return first || !full;
     }
 

@@ -8,7 +8,8 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryAdmission;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.RunPermits;
@@ -219,7 +220,7 @@ public final class Operation {
     private final KillSignal mark;
     private final TimeSlice slice;
     private final AtomicReference<QueryTime> queryTime;
-    private final RequestMemory memory = RequestMemory.current();
+    private final MemoryAccount memory = MemoryAccount.current();
     private final OperationStats examined;
 
     public Operation(
@@ -347,8 +348,27 @@ public final class Operation {
                 new AtomicReference<>());
     }
 
-    /** The memory reserved by the request on whose thread this operation was created. */
-    public RequestMemory memory() {
+    /**
+     * Runs an attempt again whenever it is refused memory while it is repeatable, after waiting for admission.
+     *
+     * @see MemoryAdmission#repeating
+     */
+    public <T> T repeatIfRefused(BooleanSupplier repeatable, Supplier<T> attempt) {
+        return memory.admission().repeating(repeatable, deadline.clock(), this::waitFor, attempt);
+    }
+
+    /** Whether running the whole command again, here or by its client, has the same result as running it once. */
+    public boolean isRepeatable() {
+        return !isInTransaction() && writes.isRepeatable(options.txnNumber().isPresent());
+    }
+
+    /** Whether an error is an overload that should fail the whole command, since that or its transaction can be repeated. */
+    public boolean repeatsAfter(CommandException error) {
+        return error.isOverload() && (isInTransaction() || isRepeatable());
+    }
+
+    /** The account of the request on whose thread this operation was created. */
+    public MemoryAccount memory() {
         return memory;
     }
 
@@ -499,7 +519,6 @@ public final class Operation {
         try {
             if (!future.isDone()) {
                 slice.release();
-                memory().yieldDecodeSlot();
                 mark.await(future, deadline.clock(), Math.min(nanosAtMost, deadline.nanosLeft()));
                 slice.restart();
             }

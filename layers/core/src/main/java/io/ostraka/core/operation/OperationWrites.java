@@ -12,6 +12,7 @@ public final class OperationWrites {
     private final Effects effects = new Effects();
     private final AtomicLong unrejected = new AtomicLong();
     private volatile boolean proposed;
+    private volatile boolean unrepeatable;
     private volatile Optional<BsonTimestamp> admittedAt = Optional.empty();
     private volatile boolean dependsOnOtherShards;
 
@@ -33,6 +34,21 @@ public final class OperationWrites {
     /** Whether any proposal was applied, or still can be. */
     public boolean mayHaveApplied() {
         return unrejected.get() > 0;
+    }
+
+    /** The number of proposals that were applied, or still can be. */
+    public long proposals() {
+        return unrejected.get();
+    }
+
+    /** Records an effect that is no write: a cursor has advanced, or a transaction has run a statement. */
+    public void markUnrepeatable() {
+        unrepeatable = true;
+    }
+
+    /** Whether the operation has had no effect that a second run would have again. */
+    public boolean isRepeatable(boolean retryableWrite) {
+        return !unrepeatable && (retryableWrite || !mayHaveApplied());
     }
 
     /** Whether any write was proposed, even if it was rejected. */

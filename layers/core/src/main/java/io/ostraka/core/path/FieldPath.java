@@ -3,7 +3,7 @@ package io.ostraka.core.path;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +32,7 @@ public final class FieldPath implements Comparable<FieldPath> {
         int from = 0;
         for (int dot = text.indexOf('.'); dot >= 0; dot = text.indexOf('.', from)) {
             // Definitions that an earlier release stored must still load.
-            if (parts.size() == MAX_PARTS - 1 && QueryMemory.current().isCharged()) {
+            if (parts.size() == MAX_PARTS - 1 && MemoryAccount.current().isCharged()) {
                 throw ErrorCode.OVERFLOW.because("A field path can have at most %d parts", MAX_PARTS);
             }
             parts.add(text.substring(from, dot));

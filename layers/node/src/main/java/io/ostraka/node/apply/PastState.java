@@ -3,7 +3,8 @@ package io.ostraka.node.apply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
@@ -45,8 +46,7 @@ public record PastState(ReadView store, AppliedState state) {
      * Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot.
      * The caller closes {@code memory} with it.
      */
-    public static Optional<PastState> of(
-            ReadView snapshot, AppliedState now, long time, MemoryBudget.Reservation memory) {
+    public static Optional<PastState> of(ReadView snapshot, AppliedState now, long time, MemoryAccount memory) {
         return History.since(snapshot, time).map(undo -> {
             Catalog catalog = catalog(undo, now.catalog(), memory);
             List<PreparedTransaction> prepared = now.prepared().stream()
@@ -70,7 +70,7 @@ public record PastState(ReadView store, AppliedState state) {
         return History.start(snapshot, now);
     }
 
-    private static Catalog catalog(UndoReader undo, Catalog now, MemoryBudget.Reservation memory) {
+    private static Catalog catalog(UndoReader undo, Catalog now, MemoryAccount memory) {
         List<byte[]> changed = undo.changedKeys(Family.META, MetaRows.collectionKey(0), MetaRows.collectionKey(-1));
         if (changed.isEmpty()) {
             return now;
@@ -84,7 +84,7 @@ public record PastState(ReadView store, AppliedState state) {
         for (byte[] key : changed) {
             byte[] stored = undo.get(Family.META, key);
             bytes += TREE_BYTES + (stored == null ? 0 : DECODED_FACTOR * stored.length);
-            if (bytes > UNCOUNTED_BYTES && !memory.tryGrowWithinShare(bytes)) {
+            if (bytes > UNCOUNTED_BYTES && !memory.tryHold(MemoryUse.PAST_CATALOGS, bytes)) {
                 throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                         "Not enough memory for a snapshot from before the changes of %d collections. Close other snapshot cursors, or read at a later time.",
                         changed.size());

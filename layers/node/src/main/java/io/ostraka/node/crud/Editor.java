@@ -123,12 +123,10 @@ public final class Editor {
             PresentView present,
             Operation operation) {
         CommandException duplicate = null;
-        long reserved = operation.memory().documentBytes();
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();
             watch.note();
-            @SuppressWarnings("UnusedVariable")
             Optional<Row> found = first(namespace, selection, present.get(), operation);
             if (found.isEmpty()) {
                 if (upsert.isEmpty()) {
@@ -167,8 +165,6 @@ public final class Editor {
                     present,
                     operation);
             if (result.blocked()) {
-                found = Optional.empty(); // The wait must not keep the document on the heap.
-                operation.memory().releaseDocumentsAbove(reserved);
                 recorded.session().await(watch);
             } else if (result.matched() == 1) {
                 return new EditOutcome(1, result.modified(), Optional.empty(), result.before(), result.after());

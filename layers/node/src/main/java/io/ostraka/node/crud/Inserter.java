@@ -83,7 +83,9 @@ public final class Inserter {
     /** Whether an error leaves no write in doubt and is not retried by drivers. Throws if the operation was interrupted. */
     public static boolean isRejection(CommandException error, Operation operation) {
         operation.checkAlive();
-        return error.code().kind() == ErrorCode.Kind.USER && !RetryLabels.isRetryable(error.code());
+        return error.code().kind() == ErrorCode.Kind.USER
+                && !RetryLabels.isRetryable(error.code())
+                && !operation.repeatsAfter(error);
     }
 
     /** The state of one insert command. Not thread-safe. */
@@ -331,6 +333,9 @@ public final class Inserter {
                     bytes += document.size();
                 } catch (CommandException refused) {
                     operation.checkAlive(); // An interrupted validator fails the command, not the document.
+                    if (operation.repeatsAfter(refused)) {
+                        throw refused;
+                    }
                     errors.add(new WriteError(index, refused));
                     if (ordered) {
                         stopped = true;

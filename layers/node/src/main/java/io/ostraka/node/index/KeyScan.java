@@ -2,9 +2,9 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -97,8 +98,9 @@ final class KeyScan implements AutoCloseable {
 
     private Task start(long after, long to) {
         // The keys are charged to the request, whichever thread computes them.
-        RequestMemory memory = RequestMemory.current();
-        return new Task(to, CompletableFuture.supplyAsync(() -> memory.call(() -> read(after, to)), executor));
+        Supplier<Slice> read = () -> Cancellation.checkedBy(operation::checkAlive, () -> read(after, to));
+        return new Task(
+                to, CompletableFuture.supplyAsync(() -> operation.memory().call(read::get), executor));
     }
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */

@@ -3,7 +3,6 @@ package io.ostraka.node.lock;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -40,7 +39,6 @@ public final class LockSet implements AutoCloseable {
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
     private long collectionWaitNanos = LockTables.LONGEST_WAIT_NANOS;
-    private boolean hasDocuments;
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
@@ -180,7 +178,6 @@ public final class LockSet implements AutoCloseable {
     }
 
     private void take(Namespace name, Function<String, SharedLock> named, boolean exclusively, Operation operation) {
-        whenClosed(operation.memory().markCollectionLockHolder());
         SharedLock lock = named.apply(name.toString());
         while (!acquire(lock, exclusively, operation)) {
             lock = named.apply(name.toString()); // it was not used, and went in this very moment
@@ -249,10 +246,6 @@ public final class LockSet implements AutoCloseable {
 
     private void beforeDocumentLock() {
         Check.that(!hasKeys, "nobody who holds a key waits for a document");
-        if (!hasDocuments) {
-            hasDocuments = true;
-            whenClosed(RequestMemory.current().markLockHolder());
-        }
     }
 
     /** A document held has, or will have, this shard key too. Said before ownership is looked at. */

@@ -56,7 +56,6 @@ public final class SessionWriter {
     public <T> T held(Operation operation, Function<HeldSession, T> write) {
         // All waits share the first timeout.
         CatalogWatch watch = null;
-        long reserved = operation.memory().documentBytes();
         while (true) {
             operation.checkAlive();
             if (watch != null) {
@@ -65,8 +64,6 @@ public final class SessionWriter {
             try (HeldSession session = hold(operation)) {
                 return write.apply(session);
             } catch (RestartWriteException blocked) {
-                // Other writers can hold their sessions while they wait for this memory.
-                operation.memory().releaseDocumentsAbove(reserved);
                 watch = watch == null ? blocked.watch() : watch;
                 watch.await();
             }

@@ -3,9 +3,7 @@ package io.ostraka.node.transaction;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.write.ChangeList;
@@ -20,13 +18,6 @@ import org.jspecify.annotations.NullMarked;
 /** A transaction's session lock while the transaction ends. A proposal keeps it until its outcome is known. */
 @NullMarked
 final class LockedSession implements AutoCloseable {
-    private static final long UNCOUNTED_BYTES = 64 << 10;
-    private static final long MEMORY_TIMEOUT_NANOS = 60_000_000_000L;
-
-    /** A prepared transaction's parts are read, joined, decoded and encoded again. */
-    private static final int HEAP_COPIES = 4;
-
-    private final Clock clock;
     private final Proposer proposer;
     private final TransactionId id;
     private final Operation operation;
@@ -39,7 +30,6 @@ final class LockedSession implements AutoCloseable {
         this.operation = operation;
         proposer = parts.proposer();
         term = parts.terms().current();
-        clock = parts.clock();
         try {
             lock = term.locks().begin().session(id.lsid(), operation);
         } catch (CommandException error) {
@@ -48,19 +38,6 @@ final class LockedSession implements AutoCloseable {
                     ? ErrorCode.EXCEEDED_TIME_LIMIT.because(
                             "Timed out waiting for an earlier command of this session. Retry the command.")
                     : error;
-        }
-        lock.whenClosed(operation.memory().markLockHolder());
-    }
-
-    /** Waits for the memory to read a prepared transaction of this size, and keeps it as long as the lock. */
-    void reserveMemory(long preparedBytes) {
-        if (preparedBytes > UNCOUNTED_BYTES) {
-            MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.PREPARED);
-            lock.whenClosed(memory::close);
-            if (!memory.growTo(HEAP_COPIES * preparedBytes, clock, MEMORY_TIMEOUT_NANOS, operation::checkAlive)) {
-                throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
-                        "Timed out waiting for memory to end a prepared transaction. Retry the command.");
-            }
         }
     }
 

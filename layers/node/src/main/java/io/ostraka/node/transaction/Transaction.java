@@ -5,8 +5,10 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.PreparedTransaction;
@@ -45,7 +47,7 @@ public final class Transaction {
     private static final long CHANGE_HEAP_BYTES = 160;
 
     /** Those objects count up to this total, so that a transaction of the maximum size fits beside cursors and small transactions. */
-    private static final long MAX_COUNTED_BYTES = MemoryBudget.HEAP.limit(MemoryBudget.Use.RETAINED) * 2 / 3;
+    private static final long MAX_COUNTED_BYTES = MemoryPool.HEAP.limit(Ceiling.IDLE) * 2 / 3;
 
     enum State {
         IN_PROGRESS,
@@ -96,7 +98,7 @@ public final class Transaction {
     private final Set<Namespace> created = new HashSet<>();
     private final Set<DocumentId> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
-    private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+    private final MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
     private final GlobalIndexChanges entryChanges = new GlobalIndexChanges();
     private View view;
     private int overlaid;
@@ -334,9 +336,14 @@ public final class Transaction {
     /** Changes are held twice: for the commit, and in the overlay. */
     private synchronized void reserve(long bytes) {
         long counted = Math.clamp(MAX_COUNTED_BYTES, 2 * bytes, 2 * bytes + CHANGE_HEAP_BYTES * overlaid);
-        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(counted)) {
-            throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
+        if (status.state == State.IN_PROGRESS) {
+            memory.hold(MemoryUse.RETAINED, counted);
         }
+    }
+
+    /** Whether the running statement has left the transaction as it was when it had this many changes. */
+    boolean isUnchangedSince(int count) {
+        return !hasFailed() && changes.soFar().size() == count;
     }
 
     /** Releases the snapshot, and the locks too if the new state is final. */

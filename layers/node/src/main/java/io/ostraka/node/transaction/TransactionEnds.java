@@ -5,6 +5,8 @@ import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.prepared.PreparedLocks;
@@ -145,7 +147,9 @@ public final class TransactionEnds {
 
     private void decide(LockedSession session, TransactionId id, Optional<BsonTimestamp> commitTime) {
         PreparedLocks.Held held = session.prepared().orElseThrow();
-        session.reserveMemory(writer.find(id).bytes());
+        // The parts are read, joined, decoded and encoded again.
+        MemoryAccount.current()
+                .hold(MemoryUse.PREPARED, MemoryAccount.COPIES * writer.find(id).bytes());
         session.propose(writer.decide(session.term(), id, commitTime), applied -> {
             if (applied) {
                 session.term().prepared().decided(held);

@@ -99,7 +99,9 @@ public final class TransactionWriter {
 
     /** Whether an error fails the whole command rather than one document. */
     private static boolean endsStatement(CommandException error) {
-        return RetryLabels.isTransient(error.code()) || error.code().kind() != ErrorCode.Kind.USER;
+        return RetryLabels.isTransient(error.code())
+                || error.isOverload()
+                || error.code().kind() != ErrorCode.Kind.USER;
     }
 
     RawDocument insert(CollectionEntry collection, RawDocument given) {
@@ -303,7 +305,10 @@ public final class TransactionWriter {
         try {
             return write.get();
         } catch (CommandException refused) {
-            transaction.fail();
+            // An overload ends the whole statement, which is repeated if it has changed nothing.
+            if (!refused.isOverload()) {
+                transaction.fail();
+            }
             throw refused;
         }
     }

@@ -181,20 +181,19 @@ public final class Transactions {
         transaction.changes().atStep(ParticipantOptions.step(operation));
         int changesBefore = transaction.changes().soFar().size();
         boolean continues = false;
-        Runnable unmark = operation.memory().markLockHolder();
         try {
-            RawDocument reply = statement.body().get();
+            RawDocument reply = operation.repeatIfRefused(
+                    () -> operation.writes().isRepeatable(false) && transaction.isUnchangedSince(changesBefore),
+                    statement.body());
             operation.checkAlive();
             continues = !transaction.hasFailed() && reply.find("writeErrors") == null;
             return transaction.reply(reply, statement.canPrepare());
         } catch (CommandException error) {
             continues = operation.options().transaction() != Operation.InTransaction.STARTS
                     && RetryLabels.needsRetargeting(error.code())
-                    && !transaction.hasFailed()
-                    && transaction.changes().soFar().size() == changesBefore;
+                    && transaction.isUnchangedSince(changesBefore);
             throw error;
         } finally {
-            unmark.run();
             running.remove(operation.id());
             transaction.changes().effects().moveTo(operation);
             transaction.markActive(parts.clock().nanos());

@@ -2,7 +2,7 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
 import io.ostraka.node.apply.CommitIndex;
@@ -63,7 +63,7 @@ public final class View implements AutoCloseable {
     }
 
     /** Returns the state at a time, which takes this one's place, unless its history has expired. */
-    Optional<View> at(long time, MemoryBudget.Reservation memory) {
+    Optional<View> at(long time, MemoryAccount memory) {
         return Long.compareUnsigned(time, time()) >= 0
                 ? Optional.of(this)
                 : PastState.of(store, state, time, memory)

@@ -1,6 +1,8 @@
 package io.ostraka.node.view;
 
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
@@ -160,7 +162,7 @@ public final class Views {
     public Optional<View> at(long time) {
         View now = open();
         Optional<View> past = Optional.empty();
-        MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.PAST_CATALOGS);
+        MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
         try {
             past = now.at(time, memory);
             return past;

@@ -1,7 +1,6 @@
 package io.ostraka.node.write;
 
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,7 +22,7 @@ public final class ProposalKeys {
         for (DocumentKeys index : indexes) {
             bytes += index.bytes() + KEY_OVERHEAD_BYTES * index.keys().size();
         }
-        full |= bytes > UNCHARGED_BYTES && !QueryMemory.current().tryHoldExpansion(RequestMemory.COPIES * bytes);
+        full |= bytes > UNCHARGED_BYTES && !MemoryAccount.current().tryHoldExpansion(MemoryAccount.COPIES * bytes);
     }
 
     /** Whether the next document belongs in another proposal. */

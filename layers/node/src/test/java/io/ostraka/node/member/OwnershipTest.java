@@ -12,8 +12,6 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -327,42 +325,34 @@ class OwnershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aBlockedWriterHoldsNeitherALockNorDocumentMemory(boolean retryable) throws Exception {
-        test.insert(USERS, "{_id: 1, x: 5, text: '" + "x".repeat(200_000) + "'}");
+    void aBlockedWriterHoldsNoLock(boolean retryable) throws Exception {
+        test.insert(USERS, "{_id: 1, x: 5, text: 'x'}");
         test.member().sessions().prepare(test.operation());
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
-        try (RequestMemory memory = new RequestMemory(new MemoryBudget(64 << 20), Clock.SYSTEM)) {
-            Operation operation = memory.call(() -> retryable ? numbered(document("{id: 's'}"), 1) : test.operation());
-            FutureTask<Long> delete = new FutureTask<>(() ->
-                    memory.call(() -> test.member().sessions().held(operation, session -> {
-                        if (retryable) {
-                            memory.reserveDocument(100_000); // As an earlier statement of the command would.
-                        }
-                        StatementRecorder recorded = StatementRecorder.one(session, 0, _ -> document("{n: 1}"));
-                        return test.member()
-                                .editor()
-                                .one(
-                                        USERS,
-                                        selection("{_id: 1}", operation),
-                                        _ -> Optional.empty(),
-                                        Optional.empty(),
-                                        recorded,
-                                        operation)
-                                .modified();
-                    })));
-            try (LockSet _ = lockOnlyDocument()) {
-                Thread writer = Thread.startVirtualThread(delete);
-                while (writer.isAlive() && !waitsForCatalog(writer)) {
-                    Thread.onSpinWait();
-                }
-                assertThat(delete)
-                        .as("a writer that queues for the lock times out")
-                        .isNotDone();
-                assertThat(memory.documentBytes()).isZero();
+        Operation operation = retryable ? numbered(document("{id: 's'}"), 1) : test.operation();
+        FutureTask<Long> delete =
+                new FutureTask<>(() -> test.member().sessions().held(operation, session -> {
+                    StatementRecorder recorded = StatementRecorder.one(session, 0, _ -> document("{n: 1}"));
+                    return test.member()
+                            .editor()
+                            .one(
+                                    USERS,
+                                    selection("{_id: 1}", operation),
+                                    _ -> Optional.empty(),
+                                    Optional.empty(),
+                                    recorded,
+                                    operation)
+                            .modified();
+                }));
+        try (LockSet _ = lockOnlyDocument()) {
+            Thread writer = Thread.startVirtualThread(delete);
+            while (writer.isAlive() && !waitsForCatalog(writer)) {
+                Thread.onSpinWait();
             }
-            change(had -> had.release(range(0, 10)), DocumentSum.NONE);
-            assertThat(delete.get()).isOne();
+            assertThat(delete).as("a writer that queues for the lock times out").isNotDone();
         }
+        change(had -> had.release(range(0, 10)), DocumentSum.NONE);
+        assertThat(delete.get()).isOne();
     }
 
     private static boolean waitsForCatalog(Thread thread) {

@@ -2,7 +2,7 @@ package io.ostraka.query.collation;
 
 import com.ibm.icu.lang.UCharacter;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.text.Normalizer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +49,7 @@ public final class CombiningMarks {
     }
 
     private static IntStream decomposeMark(int point) {
-        QueryMemory.current().checkInterrupted();
+        Cancellation.check();
         return isMark(point)
                 ? Normalizer.normalize(Character.toString(point), Normalizer.Form.NFD)
                         .codePoints()
@@ -80,7 +80,7 @@ public final class CombiningMarks {
             }
             i += Character.charCount(point);
         }
-        QueryMemory.checkInterruptedBefore((int) Math.min(pairs, Integer.MAX_VALUE));
+        Cancellation.checkBefore((int) Math.min(pairs, Integer.MAX_VALUE));
         return pairs;
     }
 

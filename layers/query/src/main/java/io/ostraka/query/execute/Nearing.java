@@ -112,7 +112,7 @@ final class Nearing extends Operator {
         Optional<RawDocument> document = source.fetch(id);
         counters.oneDocument();
         foundAny = true;
-        if (document.isEmpty() || !ScanFilter.accepts(filter, document.get())) {
+        if (document.isEmpty() || !filter.test(document.get())) {
             return;
         }
         GeoTests.nearest(document.get(), node.path(), near)

@@ -105,7 +105,7 @@ abstract class Operator implements Source.Walk<Row> {
             for (Row row = input().next(); row != null; row = input().next()) {
                 Optional<RawDocument> document = source.fetch(row.id());
                 counters.oneDocument();
-                if (document.isPresent() && ScanFilter.accepts(filter, document.get())) {
+                if (document.isPresent() && filter.test(document.get())) {
                     return new Row(
                             row.id(), keys ? Metadata.INDEX_KEY.with(document.get(), row.document()) : document.get());
                 }

@@ -44,7 +44,7 @@ final class Scans {
                 }
                 context.interruption().check();
                 counters.oneDocument();
-                if (ScanFilter.accepts(filter, record.document())) {
+                if (filter.test(record.document())) {
                     return new Row(record.id(), record.document());
                 }
             }

@@ -110,7 +110,7 @@ final class SummarizedScan extends Operator {
                 continue;
             }
             examined();
-            if (ScanFilter.accepts(filter, record.document())) {
+            if (filter.test(record.document())) {
                 if (top.isPresent() && source.owns(record.document())) {
                     top.get().add(record.document());
                 }

@@ -45,7 +45,7 @@ final class TextMatching extends Operator {
         for (Row row = input().next(); row != null; row = input().next()) {
             Optional<RawDocument> document = source.fetch(row.id());
             counters.oneDocument();
-            if (document.isEmpty() || !ScanFilter.accepts(filter, document.get())) {
+            if (document.isEmpty() || !filter.test(document.get())) {
                 continue;
             }
             Optional<Double> score = mustMatch || node.scored() ? match.score(document.get()) : Optional.empty();

@@ -1,8 +1,9 @@
 package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
@@ -41,7 +42,7 @@ public record Variables(Map<String, BsonValue> values) {
             checkName(name);
             Scope scope = new Scope(RawDocument.EMPTY, context);
             values.put(name, Evaluator.evaluate(ExpressionParser.parse(value), scope));
-            QueryMemory.current().holdExpansion(size.add(values.get(name)).heapBytes());
+            MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
         });
         return new Variables(values);
     }
@@ -57,7 +58,7 @@ public record Variables(Map<String, BsonValue> values) {
         ValueSize size = new ValueSize("let");
         let.forEach((name, expression) -> {
             values.put(name, Evaluator.evaluate(expression, scope));
-            QueryMemory.current().holdExpansion(size.add(values.get(name)).heapBytes());
+            MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
         });
         return values;
     }
@@ -69,7 +70,7 @@ public record Variables(Map<String, BsonValue> values) {
 
     /** These and more, of which the newer ones hide those of the same name. */
     public Variables with(Map<String, BsonValue> more) {
-        QueryMemory.checkInterruptedBefore(values.size());
+        Cancellation.checkBefore(values.size());
         Map<String, BsonValue> all = new HashMap<>(values);
         all.putAll(more);
         return new Variables(all);
@@ -100,7 +101,7 @@ public record Variables(Map<String, BsonValue> values) {
             BsonValue value = values.get(parts[0]);
             if (value != null) {
                 size.add(parts.length == 1 ? value : Evaluator.field(value, FieldPath.of(parts[1]), 0));
-                QueryMemory.current().holdExpansion(cost.applyAsLong(size));
+                MemoryAccount.current().holdExpansion(cost.applyAsLong(size));
             }
         }
     }

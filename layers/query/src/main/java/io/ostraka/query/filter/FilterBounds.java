@@ -3,8 +3,8 @@ package io.ostraka.query.filter;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.value.Values;
@@ -64,7 +64,7 @@ public final class FilterBounds {
         return switch (filter) {
             case Filter.And(var all) -> conjunction(all, path, depth);
             case Filter.Or(var any) -> {
-                QueryMemory.checkInterruptedBefore(any.size());
+                Cancellation.checkBefore(any.size());
                 List<Interval> all = new ArrayList<>();
                 boolean exact = true;
                 for (Filter part : any) {
@@ -92,7 +92,7 @@ public final class FilterBounds {
             Bounds only = all.isEmpty() ? Bounds.ALL : of(all.getFirst(), path, depth);
             return only.intervals.isAll() ? Bounds.ALL : only;
         }
-        QueryMemory.checkInterruptedBefore(all.size());
+        Cancellation.checkBefore(all.size());
         Bounds first = conjunction(all.subList(0, all.size() / 2), path, depth);
         Bounds second = conjunction(all.subList(all.size() / 2, all.size()), path, depth);
         if (first.intervals.isAll()) {
@@ -191,7 +191,7 @@ public final class FilterBounds {
             case ValueTest.AllOf(var all) -> {
                 Bounds bounds = Bounds.ALL;
                 for (ValueTest part : all) {
-                    QueryMemory.checkInterruptedBefore(all.size());
+                    Cancellation.checkBefore(all.size());
                     bounds = both(bounds, test(part, single), false);
                 }
                 yield all.isEmpty() ? new Bounds(Intervals.NONE, true) : bounds;

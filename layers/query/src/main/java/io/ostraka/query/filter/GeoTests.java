@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.geo.AreaParser;
 import io.ostraka.query.geo.Geometry;
@@ -113,7 +113,7 @@ public final class GeoTests {
 
     /** The documents and arrays at a path, through arrays on the way; an array at its end is given whole. */
     public static List<BsonValue> values(RawDocument document, FieldPath path) {
-        if (document.size() > RequestMemory.EXEMPT_BYTES) {
+        if (document.size() > MemoryAccount.EXEMPT_BYTES) {
             LongAdder bytes = new LongAdder();
             forEachContainer(document, path, found -> bytes.add(Decoding.heapBytes(found)));
             var _ = Decoding.announce(bytes.sum());

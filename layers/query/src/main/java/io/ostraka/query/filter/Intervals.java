@@ -1,7 +1,7 @@
 package io.ostraka.query.filter;
 
 import io.ostraka.core.bson.ValueOrder;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +57,7 @@ public record Intervals(List<Interval> list) {
 
     /** The union of intervals in any order. */
     public static Intervals union(List<Interval> intervals) {
-        QueryMemory.checkInterruptedBefore(intervals.size());
+        Cancellation.checkBefore(intervals.size());
         List<Interval> sorted = new ArrayList<>(intervals);
         sorted.removeIf(Interval::isEmpty);
         sorted.sort(BY_LOW);
@@ -85,7 +85,7 @@ public record Intervals(List<Interval> list) {
     }
 
     public Intervals intersect(Intervals other) {
-        QueryMemory.checkInterruptedBefore(list.size() + other.list.size());
+        Cancellation.checkBefore(list.size() + other.list.size());
         List<Interval> common = new ArrayList<>();
         int mine = 0;
         int theirs = 0;

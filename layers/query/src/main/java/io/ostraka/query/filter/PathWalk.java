@@ -3,8 +3,8 @@ package io.ostraka.query.filter;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -36,7 +36,7 @@ final class PathWalk {
     /** Visits an array once per path part. Trying each number as a name and as a position would take exponential time. */
     private record Memoized(CursorTest inner, Set<Long> visited, ExpansionMeter meter) implements CursorTest {
         boolean isFirstVisit(RawCursor array, int part) {
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
             meter.add(VISIT_HEAP_BYTES);
             return visited.add((long) array.valueOffset() << Integer.SIZE | part);
         }

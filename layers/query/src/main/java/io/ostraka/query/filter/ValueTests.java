@@ -4,7 +4,7 @@ import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.PathWalk.CursorTest;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
@@ -92,7 +92,7 @@ final class ValueTests {
             if (values.test(value)) {
                 return true;
             }
-            QueryMemory.checkInterruptedBefore(patterns.length);
+            Cancellation.checkBefore(patterns.length);
             for (CursorTest pattern : patterns) {
                 if (pattern.test(value)) {
                     return true;
@@ -224,7 +224,7 @@ final class ValueTests {
     }
 
     private static boolean bitsHold(ValueTest.BitTest test, java.util.function.IntPredicate isSet) {
-        QueryMemory.checkInterruptedBefore(test.positions().size());
+        Cancellation.checkBefore(test.positions().size());
         return switch (test.bits()) {
             case ALL_SET -> test.positions().stream().allMatch(isSet::test);
             case ANY_SET -> test.positions().stream().anyMatch(isSet::test);

@@ -6,7 +6,7 @@ import com.google.common.geometry.S2Cell;
 import com.google.common.geometry.S2Point;
 import com.google.common.geometry.S2Polygon;
 import com.google.common.geometry.S2Polyline;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -48,7 +48,7 @@ public record Geometry(
 
     /** Comparing two geometries takes time in proportion to the product of their parts. */
     private void checkInterrupted() {
-        QueryMemory.checkInterruptedBefore(points.size() + lines.size() + polygons.size());
+        Cancellation.checkBefore(points.size() + lines.size() + polygons.size());
     }
 
     private boolean has(S2Point point) {
@@ -86,7 +86,7 @@ public record Geometry(
     private static boolean anyPiece(S2Polyline line, int edges, Predicate<S2Polyline> test) {
         int vertices = line.numVertices();
         for (int start = 0; start < vertices - 1; start += edges) {
-            QueryMemory.checkInterruptedBefore(vertices);
+            Cancellation.checkBefore(vertices);
             if (test.test(new S2Polyline(line.vertices().subList(start, Math.min(vertices, start + edges + 1))))) {
                 return true;
             }
@@ -114,7 +114,7 @@ public record Geometry(
 
     /** A border belongs to what it is around. */
     static boolean contains(S2Polygon polygon, S2Point point) {
-        QueryMemory.checkInterruptedBefore(polygon.getNumVertices());
+        Cancellation.checkBefore(polygon.getNumVertices());
         return polygon.contains(point) || polygon.getDistance(point).radians() <= SAME_PLACE;
     }
 

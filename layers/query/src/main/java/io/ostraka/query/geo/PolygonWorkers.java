@@ -1,6 +1,6 @@
 package io.ostraka.query.geo;
 
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.value.UninterruptibleCalls;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -14,7 +14,7 @@ final class PolygonWorkers {
 
     /** Returns the result of a call that may compare each of {@code edges} with each of {@code otherEdges}. */
     static boolean test(int edges, int otherEdges, BooleanSupplier call) {
-        QueryMemory.checkInterruptedBefore(edges + otherEdges);
+        Cancellation.checkBefore(edges + otherEdges);
         return (long) edges * otherEdges <= MAX_INLINE_PAIRS
                 ? call.getAsBoolean()
                 : UninterruptibleCalls.run(call::getAsBoolean);

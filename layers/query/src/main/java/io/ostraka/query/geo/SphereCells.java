@@ -7,7 +7,7 @@ import com.google.common.geometry.S2Point;
 import com.google.common.geometry.S2Region;
 import com.google.common.geometry.S2RegionCoverer;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class SphereCells {
         List<S2Region> regions = new ArrayList<>(geometry.lines());
         regions.addAll(geometry.polygons());
         for (S2Region region : regions) {
-            QueryMemory.checkInterruptedBefore(regions.size());
+            Cancellation.checkBefore(regions.size());
             COVERER.getCovering(region).cellIds().forEach(cell -> action.accept(key(cell.id())));
         }
     }
@@ -56,7 +56,7 @@ public final class SphereCells {
     public static List<CellRange> of(List<? extends S2Region> regions, ExpansionMeter memory) {
         Set<CellRange> all = new LinkedHashSet<>();
         for (S2Region region : regions) {
-            QueryMemory.checkInterruptedBefore(regions.size());
+            Cancellation.checkBefore(regions.size());
             (region instanceof S2Cap ? CAP_COVERER : COVERER)
                     .getCovering(region)
                     .cellIds()

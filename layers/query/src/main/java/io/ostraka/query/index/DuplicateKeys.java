@@ -6,7 +6,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ public final class DuplicateKeys {
     public static CommandException error(Namespace namespace, IndexDefinition index, KeyString key) {
         BsonDocument pattern = index.keyPattern().toBson();
         Collation rules = index.collation();
-        var _ = Decoding.announce(Math.min(DECODED_KEY_FACTOR * key.bytes().length, MemoryBudget.HEAP.capacity()));
+        var _ = Decoding.announce(Math.min(DECODED_KEY_FACTOR * key.bytes().length, MemoryPool.HEAP.capacity()));
         List<BsonValue> values = key.decode(index.descending());
         BsonDocument value = new BsonDocument();
         StringJoiner text = new StringJoiner(", ", "{ ", " }");

@@ -1,7 +1,7 @@
 package io.ostraka.query.index;
 
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.Filters;
@@ -62,7 +62,7 @@ final class FieldBounds {
         for (List<Integer> group : groups.values()) {
             List<List<Intervals>> narrowed = new ArrayList<>();
             for (List<Intervals> base : alternatives) {
-                QueryMemory.checkInterruptedBefore(conditions.size());
+                Cancellation.checkBefore(conditions.size());
                 conditions.forEach(condition -> narrow(base, group, condition).ifPresent(narrowed::add));
             }
             if (!narrowed.isEmpty()) {

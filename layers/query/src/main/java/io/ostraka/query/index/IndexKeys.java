@@ -11,10 +11,10 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
@@ -42,7 +42,7 @@ public final class IndexKeys {
     public record Keys(Collection<KeyString> keys, long multikey) {}
 
     /** A compound multikey index repeats its other fields for every array element, so keys can far outgrow their document. */
-    private static final long MAX_KEY_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / RequestMemory.COPIES);
+    private static final long MAX_KEY_BYTES = Math.max(64 << 20, MemoryPool.HEAP.capacity() / MemoryAccount.COPIES);
 
     private static final long UNCHARGED_BYTES = 1 << 20;
 
@@ -106,7 +106,7 @@ public final class IndexKeys {
     /** Charges the current request for the keys that it holds at once, and for their copy in a proposal. */
     public static void charge(long keyBytes) {
         if (keyBytes > UNCHARGED_BYTES) {
-            QueryMemory.current().holdExpansion(2 * keyBytes);
+            MemoryAccount.current().holdExpansion(2 * keyBytes);
         }
     }
 
@@ -309,7 +309,7 @@ public final class IndexKeys {
                 uncheckedBytes += KEY_HEAP_BYTES + key.bytes().length;
                 if (uncheckedBytes > UNCHARGED_BYTES) {
                     uncheckedBytes = 0;
-                    QueryMemory.current().checkInterrupted();
+                    Cancellation.check();
                     charge(keyBytes + KEY_HEAP_BYTES * keys.size() / 2);
                 }
                 if (keyBytes > MAX_KEY_BYTES) {

@@ -1,7 +1,7 @@
 package io.ostraka.query.index;
 
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.Implication;
 import io.ostraka.query.filter.Interval;
@@ -68,7 +68,7 @@ public final class WildcardBounds {
         Set<FieldPath> paths = new LinkedHashSet<>();
         collect(filter, paths);
         for (FieldPath path : paths) {
-            QueryMemory.checkInterruptedBefore(paths.size());
+            Cancellation.checkBefore(paths.size());
             if (isUsable(path)) {
                 int before = all.size();
                 List<IndexField> field = List.of(new IndexField(path, IndexField.Kind.ASCENDING));

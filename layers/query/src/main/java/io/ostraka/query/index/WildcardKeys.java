@@ -5,9 +5,9 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
     /** Every value repeats the names above it. Paths up to this length are not counted. */
     private static final int ORDINARY_PATH_LENGTH = 128;
 
-    private static final long MAX_PATH_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / 4);
+    private static final long MAX_PATH_BYTES = Math.max(64 << 20, MemoryPool.HEAP.capacity() / 4);
 
     private static final long PART_HEAP_BYTES = 80;
 
@@ -65,8 +65,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
         private void document(RawDocument document, String prefix) {
             RawCursor field = document.cursor();
             while (field.next()) {
-                QueryMemory.checkInterruptedBefore(
-                        prefix.length() + fields.named().size());
+                Cancellation.checkBefore(prefix.length() + fields.named().size());
                 String path = prefix + field.name();
                 if (!field.name().isEmpty() && fields.mayHaveBelow(FieldPath.of(path))) {
                     value(field.copy(), path, false);

@@ -3,8 +3,7 @@ package io.ostraka.query.join;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
@@ -30,10 +29,10 @@ final class JoinValues {
 
     /** All values at a path. A numeric part selects an array element, and an array at the end yields its elements. */
     static List<BsonValue> at(RawDocument document, FieldPath path) {
-        if (document.size() > RequestMemory.EXEMPT_BYTES) {
+        if (document.size() > MemoryAccount.EXEMPT_BYTES) {
             LongAdder bytes = new LongAdder();
             collect(document, path, 0, found -> bytes.add(Decoding.heapBytes(found)));
-            QueryMemory.current().holdExpansion(Decoding.announce(bytes.sum()));
+            MemoryAccount.current().holdExpansion(Decoding.announce(bytes.sum()));
         }
         List<BsonValue> values = new ArrayList<>();
         collect(document, path, 0, found -> {

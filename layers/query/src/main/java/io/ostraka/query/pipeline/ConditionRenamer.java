@@ -1,6 +1,6 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.plan.GroupSkipPlanner;
 import io.ostraka.query.projection.Projection;
@@ -77,7 +77,7 @@ final class ConditionRenamer {
 
     private static Optional<String> grouped(Expression id, String path) {
         if (id instanceof Expression.ObjectOf(var fields)) {
-            QueryMemory.checkInterruptedBefore(fields.size());
+            Cancellation.checkBefore(fields.size());
         }
         return id instanceof Expression.ObjectOf compound
                 ? compound.fields().stream()

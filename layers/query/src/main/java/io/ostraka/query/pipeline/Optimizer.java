@@ -1,8 +1,8 @@
 package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
@@ -169,7 +169,7 @@ final class Optimizer {
         int position = stages.size();
         BsonDocument moved = condition;
         for (boolean movable = position > 0 && !canFail(condition); movable && position > 0; ) {
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
             if (guarded
                     && (stages.get(position - 1) instanceof Stage.Match
                             || stages.get(position - 1) instanceof Stage.Unwind)) {
@@ -261,7 +261,7 @@ final class Optimizer {
 
     /** Whether no test of a path can tell a missing value from the absence of any. */
     private static boolean testsOnlyValues(BsonDocument condition, FieldPath path) {
-        QueryMemory.current().checkInterrupted();
+        Cancellation.check();
         return condition.entrySet().stream().allMatch(field -> switch (field.getKey()) {
             case "$and", "$or", "$nor" ->
                 field.getValue().asArray().stream().allMatch(branch -> testsOnlyValues(branch.asDocument(), path));

@@ -2,8 +2,8 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.ParsedSize;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
@@ -34,7 +34,7 @@ public final class ViewBoundary {
      * @param variables the names that the reader binds with {@code let}
      */
     public static List<RawDocument> join(List<RawDocument> view, List<RawDocument> reader, Set<String> variables) {
-        QueryMemory.current().holdExpansion(ParsedSize.of(view));
+        MemoryAccount.current().holdExpansion(ParsedSize.of(view));
         if (variables.contains("CURRENT")
                 && view.stream()
                         .anyMatch(stage ->

@@ -4,9 +4,9 @@ import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.ParsedSize;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class PlanCache {
     /** Plans kept in all; those used longest ago go first. */
     private static final int ENTRIES_MAX = 5_000;
 
-    private static final long BYTES_MAX = MemoryBudget.HEAP.cacheBytes();
+    private static final long BYTES_MAX = MemoryPool.HEAP.cacheBytes();
 
     /** The size of the largest plan that is cached. */
     public static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
@@ -125,7 +125,7 @@ public final class PlanCache {
                                 path -> 64L * path.length() + 3L * path.text().length())
                         .sum()
                 + query.hint().map(hint -> hint.array().length).orElse(0)
-                + QueryMemory.current().expandedBytes();
+                + MemoryAccount.current().expandedBytes();
     }
 
     private void remove(Key key) {

@@ -1,9 +1,10 @@
 package io.ostraka.query.plan;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.ParsedSize;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.Intervals;
@@ -21,7 +22,7 @@ public final class PlanMemory {
     private static final long INTERVAL_BYTES = 32;
     private static final long EXEMPT_BYTES = 16 << 10;
     private static final long MERGE_BYTES_MAX = 8 << 20;
-    private static final long CANDIDATE_BYTES_MAX = MemoryBudget.HEAP.cacheBytes();
+    private static final long CANDIDATE_BYTES_MAX = MemoryPool.HEAP.cacheBytes();
     private static final int FEW_SCANS = 3;
 
     private long bytes;
@@ -55,8 +56,8 @@ public final class PlanMemory {
 
     private void hold() {
         if (bytes > EXEMPT_BYTES) {
-            QueryMemory.current().checkInterrupted();
-            QueryMemory.current().holdExpansion(bytes);
+            Cancellation.check();
+            MemoryAccount.current().holdExpansion(bytes);
         }
     }
 
@@ -66,7 +67,7 @@ public final class PlanMemory {
         if (compiled > MERGE_BYTES_MAX) {
             return false;
         }
-        QueryMemory.current().holdExpansion(compiled);
+        MemoryAccount.current().holdExpansion(compiled);
         return true;
     }
 

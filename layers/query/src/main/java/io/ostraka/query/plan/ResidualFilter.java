@@ -1,6 +1,6 @@
 package io.ostraka.query.plan;
 
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.Filters;
@@ -28,7 +28,7 @@ record ResidualFilter(Filter onKeys, Filter onDocuments) {
         List<Filter> onDocuments = new ArrayList<>();
         List<Filter> conditions = Filters.conjuncts(filter);
         List<Filter> compared = Filters.conjuncts(folded);
-        QueryMemory.checkInterruptedBefore(conditions.size());
+        Cancellation.checkBefore(conditions.size());
         for (int i = 0; i < conditions.size(); i++) {
             Filter condition = conditions.get(i);
             if (!isEnforced(candidate, compared.get(i))) {

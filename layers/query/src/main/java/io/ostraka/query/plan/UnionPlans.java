@@ -1,7 +1,7 @@
 package io.ostraka.query.plan;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterPrinter;
@@ -137,7 +137,7 @@ final class UnionPlans {
             boolean repeated = repeatedBytes <= MAX_REPEATED_BYTES;
             complete &= repeated;
             for (Filter branch : branches) {
-                QueryMemory.current().checkInterrupted();
+                Cancellation.check();
                 List<Filter> own = Filters.conjuncts(branch);
                 List<Filter> all = new ArrayList<>(repeated ? outer : List.of());
                 int start = repeated ? at : 0;

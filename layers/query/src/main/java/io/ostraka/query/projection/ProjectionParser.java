@@ -14,8 +14,8 @@ import static io.ostraka.core.error.ErrorCode.UNKNOWN_IN_PROJECTION;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
@@ -123,7 +123,7 @@ final class ProjectionParser {
     }
 
     private void leaf(String name, BsonValue value) {
-        QueryMemory.checkInterruptedBefore(name.length());
+        Cancellation.checkBefore(name.length());
         if (find && name.contains(".$.")) {
             throw ErrorCode.location(31394, "Positional projection may only be used at the end of a path: %s", name);
         }

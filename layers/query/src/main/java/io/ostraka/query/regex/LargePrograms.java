@@ -1,6 +1,6 @@
 package io.ostraka.query.regex;
 
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +22,7 @@ final class LargePrograms {
     synchronized void add(Program program) {
         programs.add(program);
         bytes += program.heapBytes();
-        while (bytes > MemoryBudget.HEAP.cacheBytes()) {
+        while (bytes > MemoryPool.HEAP.cacheBytes()) {
             bytes -= programs.remove().heapBytes();
         }
     }

@@ -4,7 +4,7 @@ import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -43,7 +43,7 @@ public final class Pattern {
         source = pattern;
         this.options = options;
         this.strict = strict;
-        Program program = compile(QueryMemory.current()::checkInterrupted);
+        Program program = compile(Cancellation::check);
         small = program.heapBytes() <= MAX_RETAINED_BYTES ? program : null;
     }
 
@@ -88,7 +88,7 @@ public final class Pattern {
 
     /** The text that every matching string starts with, if the pattern is anchored and continues with a literal. */
     public Optional<String> prefix() {
-        Program program = program(QueryMemory.current()::checkInterrupted);
+        Program program = program(Cancellation::check);
         Instruction first = program.code()[program.start()];
         Instruction second = program.code()[first.next()];
         return first.op() == Instruction.Op.TEXT_START && second.op() == Instruction.Op.LITERAL
@@ -98,7 +98,7 @@ public final class Pattern {
 
     /** Whether some text can make a search exceed its memory limit. */
     public boolean canExhaustMemory() {
-        Instruction[] code = program(QueryMemory.current()::checkInterrupted).code();
+        Instruction[] code = program(Cancellation::check).code();
         return code.length > MAX_UNCHARGED_INSTRUCTIONS
                 || Arrays.stream(code)
                         .anyMatch(

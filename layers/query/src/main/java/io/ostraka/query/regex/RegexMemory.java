@@ -1,18 +1,16 @@
 package io.ostraka.query.regex;
 
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** Charges the memory of one compilation or search to the operators' budget. Not thread-safe. */
+/** Charges the memory of one compilation or search to the current request. Not thread-safe. */
 @NullMarked
 final class RegexMemory implements AutoCloseable {
     static final long STEP_BYTES = 256 << 10;
 
     private final Runnable checkpoint;
-    private MemoryBudget.@Nullable Reservation reservation;
+    private final MemoryAccount account = MemoryAccount.current();
     private long bytes;
     private long reserved;
 
@@ -26,15 +24,9 @@ final class RegexMemory implements AutoCloseable {
 
     void add(long more) {
         bytes += more;
-        // Loading a stored definition must not fail under load.
-        if (bytes >= reserved + STEP_BYTES && QueryMemory.current().isCharged()) {
+        if (bytes >= reserved + STEP_BYTES && account.isCharged()) {
             checkpoint.run();
-            if (reservation == null) {
-                reservation = MemoryBudget.HEAP.open(MemoryBudget.Use.OPERATORS);
-            }
-            if (!reservation.tryGrowTo(bytes)) {
-                throw RequestMemory.exhausted("run a regular expression", bytes);
-            }
+            account.add(MemoryUse.OPERATORS, bytes - reserved);
             reserved = bytes;
         }
     }
@@ -46,8 +38,9 @@ final class RegexMemory implements AutoCloseable {
 
     @Override
     public void close() {
-        if (reservation != null) {
-            reservation.close();
+        if (reserved > 0) {
+            account.add(MemoryUse.OPERATORS, -reserved);
+            reserved = 0;
         }
     }
 }

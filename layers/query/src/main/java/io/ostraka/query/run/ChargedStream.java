@@ -3,9 +3,9 @@ package io.ostraka.query.run;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.memory.ParsedSize;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.query.value.ValueSize;
 import java.util.List;
 import java.util.Set;
@@ -51,9 +51,7 @@ public final class ChargedStream implements DocumentStream {
     /** Streams a listing, which stays charged to the request and then to its cursor. */
     public static DocumentStream ofListing(List<RawDocument> rows) {
         long bytes = rows.stream().mapToLong(row -> row.size() + 64L).sum();
-        if (!QueryMemory.current().tryAdd(bytes)) {
-            throw RequestMemory.exhausted("hold a listing", bytes);
-        }
+        MemoryAccount.current().add(MemoryUse.OPERATORS, bytes);
         return DocumentStream.of(rows);
     }
 

@@ -2,8 +2,7 @@ package io.ostraka.query.schema;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -43,7 +42,7 @@ public final class DetailBudget {
 
     /** The request holds the room until its reply is sent. */
     private static boolean tryCharge(long total) {
-        return total <= RequestMemory.EXEMPT_BYTES || QueryMemory.current().tryHoldExpansion(COPIES * total);
+        return total <= MemoryAccount.EXEMPT_BYTES || MemoryAccount.current().tryHoldExpansion(COPIES * total);
     }
 
     /** Builds and adds an entry, unless the limit has been reached. */

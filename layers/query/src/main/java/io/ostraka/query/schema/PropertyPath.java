@@ -2,7 +2,7 @@ package io.ostraka.query.schema;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,7 +31,7 @@ record PropertyPath(RawDocument document, String name) {
         }
         if (value.isArray()) {
             // Each numeric part is tried as a name and as a position, which can take exponential time.
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
             for (RawCursor element = value.document().cursor(); element.next(); ) {
                 if (element.isDocument() && inField(element.document(), dot + 1, test)) {
                     return true;

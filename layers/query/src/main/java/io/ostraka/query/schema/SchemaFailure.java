@@ -3,7 +3,7 @@ package io.ostraka.query.schema;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.schema.SchemaTest.Subject;
 import io.ostraka.query.schema.SchemaTest.Value;
 import io.ostraka.query.value.Values;
@@ -106,7 +106,7 @@ public final class SchemaFailure {
     }
 
     private BsonDocument withValue(BsonDocument failure, Subject subject) {
-        QueryMemory.current().checkInterrupted();
+        Cancellation.check();
         long bytes = subject.isObject()
                 ? Decoding.heapBytes(subject.document(), false)
                 : Decoding.heapBytes(subject.cursor());
@@ -120,7 +120,7 @@ public final class SchemaFailure {
     private List<String> missing(List<String> names, RawDocument document) {
         return names.stream()
                 .filter(name -> {
-                    QueryMemory.checkInterruptedBefore(names.size());
+                    Cancellation.checkBefore(names.size());
                     return !new PropertyPath(document, name).exists();
                 })
                 .toList();
@@ -151,7 +151,7 @@ public final class SchemaFailure {
     private BsonDocument properties(Schema.Properties properties, RawDocument document) {
         BsonArray broken = new BsonArray();
         properties.schemas().forEach((name, schema) -> {
-            QueryMemory.checkInterruptedBefore(properties.schemas().size());
+            Cancellation.checkBefore(properties.schemas().size());
             RawCursor found = document.find(name);
             PropertyPath path = new PropertyPath(document, name);
             if (found != null && !matcher.meets(schema, Subject.of(found))) {
@@ -215,7 +215,7 @@ public final class SchemaFailure {
     private BsonDocument dependencies(Schema.Dependencies dependencies, Subject subject) {
         BsonArray failing = new BsonArray();
         dependencies.byField().forEach((field, dependency) -> {
-            QueryMemory.checkInterruptedBefore(dependencies.byField().size());
+            Cancellation.checkBefore(dependencies.byField().size());
             if (!new PropertyPath(subject.document(), field).exists() || matcher.meets(dependency, subject)) {
                 return;
             }

@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.schema.Schema.End;
 import io.ostraka.query.value.StoredValues;
@@ -156,7 +156,7 @@ public final class SchemaTest {
             case Schema.Properties(var schemas) ->
                 !subject.isObject()
                         || schemas.entrySet().stream().allMatch(each -> {
-                            QueryMemory.checkInterruptedBefore(schemas.size());
+                            Cancellation.checkBefore(schemas.size());
                             RawCursor found = subject.document().find(each.getKey());
                             return (found == null || meets(each.getValue(), Subject.of(found)))
                                     && meetsIfPresent(
@@ -168,7 +168,7 @@ public final class SchemaTest {
             case Schema.Dependencies(var byField) ->
                 !subject.isObject()
                         || byField.entrySet().stream().allMatch(each -> {
-                            QueryMemory.checkInterruptedBefore(byField.size());
+                            Cancellation.checkBefore(byField.size());
                             return !new PropertyPath(subject.document(), each.getKey()).exists()
                                     || meets(each.getValue(), subject);
                         });
@@ -305,7 +305,7 @@ public final class SchemaTest {
 
     private static boolean hasAll(RawDocument document, List<String> names) {
         for (String name : names) {
-            QueryMemory.checkInterruptedBefore(names.size());
+            Cancellation.checkBefore(names.size());
             if (!new PropertyPath(document, name).exists()) {
                 return false;
             }

@@ -1,7 +1,7 @@
 package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.value.LongStrings;
 import io.ostraka.query.value.Substrings;
 import java.util.ArrayList;
@@ -94,7 +94,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
     }
 
     private static boolean hasPhrase(String text, String phrase) {
-        QueryMemory.checkInterruptedBefore(text.length());
+        Cancellation.checkBefore(text.length());
         return Substrings.contains(text, phrase);
     }
 

@@ -2,8 +2,8 @@ package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.time.Cancellation;
 import java.nio.CharBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -61,7 +61,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
             String language = named != null && named.type() == org.bson.BsonType.STRING ? named.string() : outer;
             RawCursor field = document.cursor();
             while (field.next()) {
-                QueryMemory.checkInterruptedBefore(prefix.length() + weights.size());
+                Cancellation.checkBefore(prefix.length() + weights.size());
                 String path = prefix + field.name();
                 Integer weight = weights.getOrDefault(path, all.orElse(null));
                 if (weight != null || mayHaveBelow(path)) {
@@ -103,7 +103,7 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
             if (value.isArray()) {
                 RawCursor element = value.document().cursor();
                 while (element.next()) {
-                    QueryMemory.checkInterruptedBefore(path.length());
+                    Cancellation.checkBefore(path.length());
                     if (!element.isArray() || (all.isPresent() && unicodeFolding)) {
                         value(element, path, weight, language);
                     }

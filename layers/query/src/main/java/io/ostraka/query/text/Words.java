@@ -1,7 +1,7 @@
 package io.ostraka.query.text;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.collation.CombiningMarks;
 import io.ostraka.query.collation.UnicodeFolding;
 import io.ostraka.query.value.LongStrings;
@@ -89,7 +89,7 @@ final class Words {
         count += written.length();
         if (count >= CHARACTERS_BETWEEN_CHECKS) {
             count = 0;
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
         }
         String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
         if (!skipped.contains(lower)) {

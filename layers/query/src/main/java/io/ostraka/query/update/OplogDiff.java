@@ -5,7 +5,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.RequestMemory;
 import java.util.regex.Pattern;
 import org.bson.BsonNull;
 import org.jspecify.annotations.NullMarked;
@@ -82,11 +81,10 @@ public final class OplogDiff {
 
     /** Applies a validated diff. As in MongoDB, it also applies to a later version of the document, so replay can repeat. */
     public static RawDocument apply(RawDocument document, RawDocument diff) {
-        return RequestMemory.current().withDecoded(0, () -> {
-            OplogDiff patch = new OplogDiff(document, diff);
-            patch.appendFields(document, diff);
-            return patch.result.build();
-        });
+
+        OplogDiff patch = new OplogDiff(document, diff);
+        patch.appendFields(document, diff);
+        return patch.result.build();
     }
 
     private void appendFields(RawDocument document, RawDocument diff) {

@@ -2,14 +2,17 @@ package io.ostraka.query.update;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.query.run.OperatorMemory;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Accounts for what update operators build in one document. The sizes of the request and the document do not bound it:
- * {@code $[]} multiplies them, and an array position adds nulls. Use it within {@link RequestMemory#withDecoded}.
+ * {@code $[]} multiplies them, and an array position adds nulls.
  */
 @NullMarked
 final class UpdateMemory {
@@ -66,9 +69,14 @@ final class UpdateMemory {
     private void add(long heap, int encoded) {
         encodedBytes += encoded;
         Updater.checkSize(encodedBytes);
-        heapBytes += heap + RequestMemory.COPIES * encoded;
+        heapBytes += heap + MemoryAccount.COPIES * encoded;
         if (heapBytes >= reservedBytes + OperatorMemory.STEP_BYTES) {
-            RequestMemory.current().growDecoded(heapBytes);
+            if (heapBytes > MemoryPool.HEAP.maxBytes()) {
+                throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                        "Modifying the document needs more than %d bytes. Change fewer array elements at once, or give the server a larger heap.",
+                        MemoryPool.HEAP.maxBytes());
+            }
+            MemoryAccount.current().hold(MemoryUse.DECODED, heapBytes);
             reservedBytes = heapBytes;
         }
     }

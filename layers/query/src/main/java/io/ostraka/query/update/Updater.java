@@ -12,7 +12,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
@@ -68,7 +69,7 @@ public final class Updater {
 
     /** The document after the update, or nothing if it stays as it is, byte by byte. */
     public Optional<RawDocument> apply(RawDocument document) {
-        if (document.size() <= RequestMemory.EXEMPT_BYTES || update.isReplacement() || update instanceof Update.Diff) {
+        if (document.size() <= MemoryAccount.EXEMPT_BYTES || update.isReplacement() || update instanceof Update.Diff) {
             return evaluate(document);
         }
         Predicate<RawCursor> decodes = _ -> true;
@@ -76,8 +77,10 @@ public final class Updater {
             Set<String> names = touched(operators);
             decodes = field -> names.contains(field.name());
         }
-        return RequestMemory.current()
-                .withDecoded(DECODED_VALUE_BYTES * countValues(document, decodes), () -> evaluate(document));
+        MemoryAccount memory = MemoryAccount.current();
+        long estimate = DECODED_VALUE_BYTES * countValues(document, decodes);
+        memory.hold(MemoryUse.DECODED, Math.min(estimate, memory.pool().capacity()));
+        return evaluate(document);
     }
 
     private static long countValues(RawDocument document, Predicate<RawCursor> included) {
@@ -131,7 +134,7 @@ public final class Updater {
             }
         });
         checkApart(demanded.keySet());
-        BsonDocument base = RequestMemory.current().withDecoded(0, () -> fromEqualities(demanded));
+        BsonDocument base = fromEqualities(demanded);
         RawDocument start = RawDocument.of(base);
         RawDocument after = switch (update) {
             case Update.Replacement(var replacement) ->
@@ -226,7 +229,7 @@ public final class Updater {
     }
 
     private RawDocument change(RawDocument document, Update.Operators operators, boolean insert) {
-        return RequestMemory.current().withDecoded(0, () -> applyOperators(document, operators, insert));
+        return applyOperators(document, operators, insert);
     }
 
     private RawDocument applyOperators(RawDocument document, Update.Operators operators, boolean insert) {
@@ -263,7 +266,7 @@ public final class Updater {
         while (element.next()) {
             String name = element.name();
             if (names.contains(name)) {
-                if (document.size() > RequestMemory.EXEMPT_BYTES) {
+                if (document.size() > MemoryAccount.EXEMPT_BYTES) {
                     memory.addDecoded(element);
                 }
                 some.putIfAbsent(name, element.value());

@@ -1,7 +1,7 @@
 package io.ostraka.query.value;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.time.Cancellation;
 import java.text.BreakIterator;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -32,7 +32,7 @@ public final class LongStrings {
         }
         char[] result = dotted.replace('Σ', 'σ').toCharArray();
         for (int at = dotted.indexOf('Σ'); at >= 0; at = dotted.indexOf('Σ', at + 1)) {
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
             int from = Math.max(0, nearestCased(result, at, -1) - SIGMA_CONTEXT);
             int to = Math.min(result.length, nearestCased(result, at, 1) + SIGMA_CONTEXT);
             result[at] = 'Σ';

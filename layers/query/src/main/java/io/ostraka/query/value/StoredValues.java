@@ -3,8 +3,7 @@ package io.ostraka.query.value;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.QueryMemory;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import java.util.function.BooleanSupplier;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -16,24 +15,24 @@ public final class StoredValues {
 
     /** Decodes a value, or throws ExceededMemoryLimit. The request stays charged for its largest value. */
     public static BsonValue decode(RawCursor value) {
-        if (value.valueSize() > RequestMemory.EXEMPT_BYTES) {
-            QueryMemory.current().holdExpansion(Decoding.announce(Decoding.heapBytes(value)));
+        if (value.valueSize() > MemoryAccount.EXEMPT_BYTES) {
+            MemoryAccount.current().holdExpansion(Decoding.announce(Decoding.heapBytes(value)));
         }
         return value.value();
     }
 
     /** Charges the request for a document that will be decoded whole. */
     public static void reserve(RawDocument document) {
-        if (document.size() > RequestMemory.EXEMPT_BYTES) {
-            QueryMemory.current().holdExpansion(Decoding.announce(Decoding.heapBytes(document, false)));
+        if (document.size() > MemoryAccount.EXEMPT_BYTES) {
+            MemoryAccount.current().holdExpansion(Decoding.announce(Decoding.heapBytes(document, false)));
         }
     }
 
-    /** Waits for room, then runs a predicate that decodes a document or array, converts it once and keeps neither form. */
+    /** Runs a predicate that decodes a document or array, converts it once and keeps neither form. */
     public static boolean test(RawDocument container, boolean array, BooleanSupplier predicate) {
-        return container.size() <= RequestMemory.EXEMPT_BYTES
-                ? predicate.getAsBoolean()
-                : RequestMemory.current()
-                        .withDecoded(2 * Decoding.heapBytes(container, array), predicate::getAsBoolean);
+        if (container.size() > MemoryAccount.EXEMPT_BYTES) {
+            MemoryAccount.current().holdDecoded(Decoding.heapBytes(container, array));
+        }
+        return predicate.getAsBoolean();
     }
 }

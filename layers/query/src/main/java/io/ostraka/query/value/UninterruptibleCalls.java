@@ -1,7 +1,8 @@
 package io.ostraka.query.value;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.time.Cancellation;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,7 +39,7 @@ public final class UninterruptibleCalls {
 
     /** The call can outlive its request, so it must not change state that later requests use. */
     public static <T> T run(Supplier<T> call) {
-        if (!QueryMemory.current().isCharged()) {
+        if (!MemoryAccount.current().isCharged()) {
             return call.get();
         }
         FutureTask<T> task = new FutureTask<>(call::get);
@@ -64,7 +65,7 @@ public final class UninterruptibleCalls {
             try {
                 return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
-                QueryMemory.current().checkInterrupted();
+                Cancellation.check();
             }
         }
         throw ErrorCode.EXCEEDED_TIME_LIMIT.because(

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.filter.FilterParser;
@@ -26,15 +27,15 @@ import org.junit.jupiter.api.Test;
 /** Query operators that cannot spill fail when the budget is exhausted, and always release their memory. */
 class ExecutionMemoryTest {
     private static void assertCharged(Consumer<RunContext> work) {
-        MemoryBudget large = new MemoryBudget(64 << 20);
+        MemoryPool large = new MemoryPool(64 << 20);
         work.accept(TestRun.within(large));
-        assertThat(large.reserved(MemoryBudget.Use.OPERATORS)).isZero();
-        MemoryBudget small = new MemoryBudget(512 << 10);
+        assertThat(large.reserved(MemoryUse.OPERATORS)).isZero();
+        MemoryPool small = new MemoryPool(512 << 10);
         assertThatThrownBy(() -> work.accept(TestRun.within(small)))
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         error -> assertThat(error.number()).isEqualTo(146));
-        assertThat(small.reserved(MemoryBudget.Use.OPERATORS)).isZero();
+        assertThat(small.reserved(MemoryUse.OPERATORS)).isZero();
     }
 
     @Test

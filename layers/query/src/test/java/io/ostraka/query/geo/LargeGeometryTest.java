@@ -3,9 +3,10 @@ package io.ostraka.query.geo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.time.Cancellation;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +38,13 @@ class LargeGeometryTest {
         }
     }
 
-    private static RequestMemory request() {
-        return new RequestMemory(new MemoryBudget(1 << 28), Clock.SYSTEM);
+    private static MemoryAccount request() {
+        return new MemoryAccount(new MemoryPool(1 << 28), Ceiling.CLIENT);
     }
 
     @Test
     void aLineCrossesAPolygonMillionsOfTimes() {
-        try (RequestMemory request = request()) {
+        try (MemoryAccount request = request()) {
             Geometry comb =
                     request.call(() -> geometry("Polygon", "[[2, 0], " + zigzag(4200, false) + ", [8, 0], [2, 0]]"));
             assertThat(comb.intersects(geometry("LineString", zigzag(10_000, true))))
@@ -70,16 +71,18 @@ class LargeGeometryTest {
         AtomicBoolean started = new AtomicBoolean();
         CompletableFuture<Boolean> result =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
-        try (RequestMemory request = request()) {
-            request.query().interruptWith(() -> {
+        try (MemoryAccount request = request()) {
+            Runnable check = () -> {
                 if (started.get()) {
                     throw new CancellationException();
                 }
-            });
-            assertThatThrownBy(() -> request.call(() -> PolygonWorkers.test(10_000, 10_000, () -> {
-                        started.set(true);
-                        return result.join();
-                    })))
+            };
+            assertThatThrownBy(() -> request.call(() -> Cancellation.checkedBy(
+                            check,
+                            () -> PolygonWorkers.test(10_000, 10_000, () -> {
+                                started.set(true);
+                                return result.join();
+                            }))))
                     .isInstanceOf(CancellationException.class);
         } finally {
             result.complete(true);

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import java.util.Collections;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Text, geospatial and wildcard keys and bounds are charged while they grow, not once they are complete. */
 @NullMarked
 class DerivedKeysMemoryTest {
-    private final RequestMemory request = new RequestMemory(new MemoryBudget(1 << 20), Clock.SYSTEM);
+    private final MemoryAccount request = new MemoryAccount(new MemoryPool(1 << 20), Ceiling.CLIENT);
 
     @AfterEach
     void close() {
@@ -88,15 +89,16 @@ class DerivedKeysMemoryTest {
     void repeatedWordsAreFreeButInterruptible() {
         String text = "'" + "1 2 ".repeat(15_000) + "'";
         assertThat(request.call(() -> keys("a: 'text'", text)).all()).hasSize(2);
-        request.query().interruptWith(() -> {
+        Runnable killed = () -> {
             throw new CancellationException();
-        });
-        assertThatThrownBy(() -> request.call(() -> keys("a: 'text'", text))).isInstanceOf(CancellationException.class);
+        };
+        assertThatThrownBy(() -> Cancellation.checkedBy(killed, () -> keys("a: 'text'", text)))
+                .isInstanceOf(CancellationException.class);
     }
 
     @Test
     void backgroundWorkIsLimitedToo() {
-        assertThatThrownBy(() -> new ExpansionMeter().add(MemoryBudget.HEAP.capacity()))
+        assertThatThrownBy(() -> new ExpansionMeter().add(MemoryPool.HEAP.capacity()))
                 .isInstanceOf(CommandException.class);
     }
 }

@@ -8,7 +8,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.execute.MemorySpill;
 import io.ostraka.query.run.DocumentStream;
@@ -60,14 +61,14 @@ class OperatorLimitsTest {
         return open(stages, input, TestRun.CONTEXT).toList();
     }
 
-    private static void assertFails(int code, String stages, List<RawDocument> input, MemoryBudget budget) {
+    private static void assertFails(int code, String stages, List<RawDocument> input, MemoryPool budget) {
         MemorySpill spill = new MemorySpill();
         assertThatThrownBy(() ->
                         open(stages, input, TestRun.within(budget).with(spill)).toList())
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         error -> assertThat(error.number()).isEqualTo(code));
-        assertThat(budget.reserved(MemoryBudget.Use.OPERATORS)).isZero();
+        assertThat(budget.reserved(MemoryUse.OPERATORS)).isZero();
         assertThat(spill.open()).isZero();
     }
 
@@ -88,11 +89,11 @@ class OperatorLimitsTest {
             @ForAll @IntRange(min = 1, max = 1500) int count,
             @ForAll @IntRange(max = 8 * MB) int capacity) {
         List<RawDocument> input = documents(count, 4 * KB);
-        MemoryBudget budget = new MemoryBudget(capacity);
+        MemoryPool budget = new MemoryPool(capacity);
         MemorySpill spill = new MemorySpill();
         assertThat(open(stages, input, TestRun.within(budget).with(spill)).toList())
                 .isEqualTo(run(stages, input));
-        assertThat(budget.reserved(MemoryBudget.Use.OPERATORS)).isZero();
+        assertThat(budget.reserved(MemoryUse.OPERATORS)).isZero();
         assertThat(spill.open()).isZero();
     }
 
@@ -105,7 +106,7 @@ class OperatorLimitsTest {
         try (BoundedSort<RawDocument> sort = new BoundedSort<>(
                 0,
                 StageStreams.DocumentForm.INSTANCE,
-                TestRun.within(new MemoryBudget(0)).with(spill))) {
+                TestRun.within(new MemoryPool(0)).with(spill))) {
             input.forEach(document -> sort.add(KeyString.of(document.get("k")), document, MB));
             assertThat(spill.open()).isBetween(1, 30);
             assertThat(sort.inOrder()).toIterable().containsExactlyElementsOf(run("{$sort: {k: 1, _id: 1}}", input));
@@ -118,19 +119,19 @@ class OperatorLimitsTest {
         assertThat(open(
                                 "{$sort: {k: 1}}",
                                 input,
-                                TestRun.within(new MemoryBudget(6 * MB)).with(new MemorySpill()))
+                                TestRun.within(new MemoryPool(6 * MB)).with(new MemorySpill()))
                         .toList())
                 .isEqualTo(run("{$sort: {k: 1}}", input));
     }
 
     @Test
     void closingAnUnfinishedCursorReleasesItsMemory() {
-        MemoryBudget budget = new MemoryBudget(64 * MB);
+        MemoryPool budget = new MemoryPool(64 * MB);
         try (DocumentStream stream = open("{$sort: {k: 1}}", documents(1000, 4 * KB), TestRun.within(budget))) {
             stream.next();
-            assertThat(budget.reserved(MemoryBudget.Use.OPERATORS)).isGreaterThan(3 * MB);
+            assertThat(budget.reserved(MemoryUse.OPERATORS)).isGreaterThan(3 * MB);
         }
-        assertThat(budget.reserved(MemoryBudget.Use.OPERATORS)).isZero();
+        assertThat(budget.reserved(MemoryUse.OPERATORS)).isZero();
     }
 
     @Property(tries = 15, seed = "2")
@@ -200,7 +201,7 @@ class OperatorLimitsTest {
                 "{$set: {a: {$map: {input: {$range: [0, 100]}, in: '$text'}}}}"
             })
     void valuesThatCannotSpillFailWhenTheBudgetIsExhausted(String stage) {
-        assertFails(146, stage, documents(50, 100 * KB), new MemoryBudget(4 * MB));
+        assertFails(146, stage, documents(50, 100 * KB), new MemoryPool(4 * MB));
     }
 
     @ParameterizedTest
@@ -213,7 +214,7 @@ class OperatorLimitsTest {
     void growingValuesStopAtTheirLimit(String initial, String step, int allowed, int excessive, int code) {
         String stage = "{$project: {a: {$type: {$reduce: {input: {$range: [0, STEPS]}, initialValue: " + initial
                 + ", in: " + step + "}}}}}";
-        MemoryBudget budget = new MemoryBudget(1000 * MB);
+        MemoryPool budget = new MemoryPool(1000 * MB);
         assertThat(open(stage.replace("STEPS", "" + allowed), documents(1, MB), TestRun.within(budget))
                         .toList())
                 .hasSize(1);
@@ -226,7 +227,7 @@ class OperatorLimitsTest {
                 146,
                 "{$group: {_id: 1, a: {$push: '$text'}}}",
                 Collections.nCopies(1_000_000, documents(1, MB).getFirst()),
-                new MemoryBudget(64 * MB));
+                new MemoryPool(64 * MB));
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.execute.MemorySpill;
 import io.ostraka.query.expression.Variables;
@@ -94,8 +94,8 @@ class SpillTest {
                     + " min: {$min: '$some'}}}"
         };
         MemorySpill spill = new MemorySpill();
-        List<RawDocument> spilled = run(
-                TestRun.within(new MemoryBudget((long) budgetMegabytes << 20)).with(spill), stages);
+        List<RawDocument> spilled =
+                run(TestRun.within(new MemoryPool((long) budgetMegabytes << 20)).with(spill), stages);
         List<RawDocument> expected = run(TestRun.CONTEXT, stages);
         assertThat(spilled).hasSameSizeAs(expected);
         assertThat(Set.copyOf(spilled).equals(Set.copyOf(expected))).isTrue();
@@ -180,7 +180,7 @@ class SpillTest {
                     run(TestRun.CONTEXT.with(enough), stage, "{$sort: {_id: 1}}", "{$project: {n: 1}}");
             assertThat(enough.begun()).isZero();
             MemorySpill few = new MemorySpill();
-            RunContext tight = TestRun.within(new MemoryBudget(32 << 20));
+            RunContext tight = TestRun.within(new MemoryPool(32 << 20));
             assertThat(run(tight.with(few), stage, "{$sort: {_id: 1}}", "{$project: {n: 1}}"))
                     .isEqualTo(held);
             assertThat(few.begun()).isPositive();

@@ -91,7 +91,10 @@ final class BatchSubmitter implements Runnable {
                         && failure != null
                         && JavaUtils.unwrapCompletionException(failure) instanceof ResourceUnavailableException) {
                     fates.refused(
-                            batch, ErrorCode.TEMPORARILY_UNAVAILABLE.because("the replica set is too busy; try again"));
+                            batch,
+                            ErrorCode.TEMPORARILY_UNAVAILABLE
+                                    .because("the replica set is too busy; try again")
+                                    .asOverload());
                 } else if (failure != null) {
                     // A majority may still have the batch, so its outcome stays open.
                     LOG.debug("Ratis did not confirm a batch", failure);

@@ -282,8 +282,9 @@ public final class RaftGroup implements ReplicaGroup {
         }
         expect(pending.bytes());
         if (queue.isFull(pending)) {
-            return refused(
-                    TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for replication. Retry later."));
+            return refused(TEMPORARILY_UNAVAILABLE
+                    .because("Too many writes are waiting for replication. Retry later.")
+                    .asOverload());
         }
         synchronized (primary) {
             if (closed || under.isOver() || !primary.current().equals(Optional.of(under))) {

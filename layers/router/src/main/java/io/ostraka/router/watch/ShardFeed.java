@@ -5,8 +5,10 @@ import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -54,7 +56,7 @@ final class ShardFeed {
     private int broken;
 
     /** Holds a batch that arrives between requests, until the client's cursor is charged for it. */
-    private final MemoryBudget.Reservation prefetched = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+    private final MemoryAccount prefetched = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
 
     /**
      * @param start the place it begins after
@@ -104,7 +106,7 @@ final class ShardFeed {
 
     long bufferedBytes() {
         if (asking.isDone()) {
-            prefetched.close();
+            prefetched.add(MemoryUse.RETAINED, -prefetched.held(MemoryUse.RETAINED));
         }
         return cursor.map(ShardCursor::bufferedBytes).orElse(0L);
     }
@@ -165,10 +167,10 @@ final class ShardFeed {
                 cursor = Optional.of(opening.apply(fetched, operation));
             }
             ShardCursor filled = cursor.get();
-            if (!prefetched.tryGrowWithinShare(filled.bufferedBytes())) {
+            if (!prefetched.tryHold(MemoryUse.RETAINED, filled.bufferedBytes())) {
                 cursor = Optional.empty();
                 filled.close(services.clock());
-                throw RequestMemory.exhausted("buffer a batch of change events", filled.bufferedBytes());
+                throw MemoryAccount.overloaded(MemoryUse.RETAINED, filled.bufferedBytes());
             }
             taken(filled);
             broken = 0;

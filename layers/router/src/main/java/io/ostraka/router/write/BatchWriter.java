@@ -384,6 +384,9 @@ public final class BatchWriter {
             stale = error;
             return;
         }
+        if (batches == 1 && error.labels().contains(CommandException.REPEATABLE_LABEL)) {
+            operation.writes().markRejected();
+        }
         if (operation.isInTransaction() || batches == 1 && result.isUntouched()) {
             throw error;
         }
@@ -397,7 +400,7 @@ public final class BatchWriter {
     }
 
     private void fail(int index, CommandException error) {
-        if (operation.isInTransaction() && RetryLabels.isTransient(error.code())) {
+        if ((operation.isInTransaction() && RetryLabels.isTransient(error.code())) || operation.repeatsAfter(error)) {
             throw error;
         }
         if (operation.options().txnNumber().isPresent() && RetryLabels.isRetryable(error.code())) {

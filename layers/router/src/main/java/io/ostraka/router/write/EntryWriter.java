@@ -7,8 +7,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
@@ -27,7 +27,6 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,8 +41,6 @@ final class EntryWriter {
     private static final int REQUEST_BYTES = 8 << 20;
     /** The heap that one entry takes on the router and in its shard's transaction, besides its keys. */
     private static final long ENTRY_HEAP_BYTES = 2_000;
-    /** Statements below this size never queue. */
-    private static final long EXEMPT_BYTES = 256 << 10;
 
     /** A DuplicateKey error, and the client's statement that caused it. */
     record Duplicate(int statement, CommandException error) {}
@@ -92,30 +89,21 @@ final class EntryWriter {
         }
         RoutedTransaction transaction = services.gather().transactions().get(operation);
         if (!transaction.hasFailed()) {
-            try (MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.INDEX_ENTRIES)) {
-                awaitRoom(memory);
-                pending.forEach(this::write);
-            }
+            holdMemory();
+            pending.forEach(this::write);
             transaction.entriesApplied(duplicate.isEmpty() ? groups : 0);
         }
         return duplicate;
     }
 
-    /** Large statements take turns, because together they would fill the shards' memory and all fail halfway. */
-    private void awaitRoom(MemoryBudget.Reservation memory) {
-        LongSummaryStatistics sizes = pending.values().stream()
+    /** Covers the shards' memory too, or large statements together would fill that and all fail halfway. */
+    private void holdMemory() {
+        long bytes = pending.values().stream()
                 .flatMap(List::stream)
-                .mapToLong(each -> each.change.bytes())
-                .summaryStatistics();
-        long bytes = sizes.getSum() + ENTRY_HEAP_BYTES * sizes.getCount();
-        if (bytes <= EXEMPT_BYTES || memory.tryGrowTo(bytes)) {
-            return;
-        }
-        // A waiting statement keeps the shards' replies, so their share limits the queue.
-        if (!operation.memory().tryReserveReply(Math.clamp(sizes.getSum(), 0, Integer.MAX_VALUE))
-                || !memory.growTo(bytes, services.clock(), RequestMemory.WAIT_TIMEOUT_NANOS, operation::checkAlive)) {
-            throw RequestMemory.exhausted("write global index entries", bytes);
-        }
+                .mapToLong(each -> each.change.bytes() + ENTRY_HEAP_BYTES)
+                .sum();
+        MemoryAccount memory = operation.memory();
+        memory.hold(MemoryUse.INDEX_ENTRIES, Math.min(bytes, memory.pool().capacity()));
     }
 
     private void write(GlobalIndex index, List<Pending> changes) {

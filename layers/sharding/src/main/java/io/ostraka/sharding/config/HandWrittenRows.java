@@ -7,8 +7,8 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.CatalogRequests.CheckRowsRequest;
 import io.ostraka.command.request.cluster.CatalogRequests.SwitchCollectionRequest;
-import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Cancellation;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.SettingsValidator;
@@ -69,7 +69,7 @@ final class HandWrittenRows {
         Set<BsonDocument> written = new HashSet<>(request.rows());
         others.removeIf(row -> replaced.contains(row.get("_id")) || written.contains(row));
         for (BsonDocument row : request.rows()) {
-            QueryMemory.current().checkInterrupted();
+            Cancellation.check();
             boolean shaped = row.isString("ns")
                     && row.isDocument("min")
                     && row.isDocument("max")

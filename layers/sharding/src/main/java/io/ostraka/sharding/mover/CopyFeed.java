@@ -3,7 +3,6 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -79,17 +77,7 @@ public abstract class CopyFeed {
     protected abstract CompletableFuture<Void> nextChange();
 
     public SessionBatch sessions(Optional<RecordId> after) {
-        return aheadOfWriters(() -> sessions.batchAfter(after));
-    }
-
-    /** Runs a read that does not queue for the memory of writers, which they keep while a critical section blocks them. */
-    static <T> T aheadOfWriters(Supplier<T> read) {
-        Runnable unmark = RequestMemory.current().markLockHolder();
-        try {
-            return read.get();
-        } finally {
-            unmark.run();
-        }
+        return sessions.batchAfter(after);
     }
 
     protected final CloneBatch cloneBatch(Optional<BsonBinary> after, CloneBatchSize size) {
@@ -97,7 +85,7 @@ public abstract class CopyFeed {
         Collector batch = new Collector(
                 size.next(parts.limits().pageBytes(busy), parts.clock().nanos()));
         try (View view = parts.views().open()) {
-            boolean done = aheadOfWriters(() -> scan(view, collection(view), after.map(BsonBinary::getData), batch));
+            boolean done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
             return new CloneBatch(
                     batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
         }
@@ -138,7 +126,7 @@ public abstract class CopyFeed {
     private CatchUpBatch read(long after, int skip, int maxBytes) {
         try (View view = parts.views().open()) {
             CollectionEntry collection = collection(view);
-            return aheadOfWriters(() -> OplogBatch.read(
+            return OplogBatch.read(
                             view,
                             uuid,
                             after,
@@ -146,7 +134,7 @@ public abstract class CopyFeed {
                             maxBytes,
                             sessions,
                             parts,
-                            (batch, entry) -> translate(view, collection, entry, batch)))
+                            (batch, entry) -> translate(view, collection, entry, batch))
                     .finish(blockedAt());
         }
     }

@@ -97,8 +97,8 @@ public final class Mover implements AutoCloseable {
                                 .toRaw()),
                 CommandSpec.internal(
                                 SessionPartsRequest.NAME, CommandRequirements.Kind.CONTROL, SessionPartsRequest::parse)
-                        .handleRaw((request, _) -> CopyFeed.aheadOfWriters(() -> SessionFeed.overflow(parts, request))
-                                .toRaw()),
+                        .handleRaw((request, _) ->
+                                SessionFeed.overflow(parts, request).toRaw()),
                 CommandSpec.internal(
                                 ReceiveFailedRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,

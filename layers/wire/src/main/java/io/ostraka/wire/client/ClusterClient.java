@@ -8,7 +8,9 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryAdmission;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -175,27 +177,30 @@ public final class ClusterClient implements AutoCloseable {
             Operation operation) {
         long start = parts.clock().nanos();
         for (boolean first = true; ; first = false) {
-            @SuppressWarnings("UnusedVariable")
             RawDocument reply = first && started.isPresent()
                     ? started.get().reply()
                     : exchangeOnce(address, database, command, sequences, operation);
             heard(reply, operation);
-            int size = reply.size();
-            if (reply.find(ClusterProtocol.NOT_ADMITTED) != null
-                    && parts.clock().nanos() - start < RequestMemory.WAIT_TIMEOUT_NANOS) {
-                operation.sleep(Duration.ofNanos(ADMISSION_RETRY_NANOS));
-            } else if (operation.memory().tryReserveReply(size)
-                    || size <= UNREJECTED_REPLY_BYTES
-                    || reply.find("cursor") == null) {
+            if (reply.find(ClusterProtocol.NOT_ADMITTED) == null
+                    || parts.clock().nanos() - start >= MemoryAdmission.TIMEOUT_NANOS) {
+                charge(address, reply, operation.memory());
                 return reply;
-            } else {
-                peer(address).closeCursor(reply);
-                if (!"find".equals(command.firstName()) || operation.isInTransaction()) {
-                    throw RequestMemory.exhausted("buffer a shard's reply", size);
-                }
-                reply = null; // A find can be repeated, so wait for memory without holding its reply.
-                operation.memory().reserveReply(size);
             }
+            operation.sleep(Duration.ofNanos(ADMISSION_RETRY_NANOS));
+        }
+    }
+
+    /** Only a large batch can be refused: any other reply may report an effect. */
+    private void charge(String address, RawDocument reply, MemoryAccount memory) {
+        if (reply.size() > UNREJECTED_REPLY_BYTES && reply.find("cursor") != null) {
+            try {
+                memory.holdDocument(reply.size());
+            } catch (CommandException refused) {
+                peer(address).closeCursor(reply);
+                throw refused;
+            }
+        } else if (reply.size() > MemoryAccount.EXEMPT_BYTES) {
+            var _ = memory.tryHold(MemoryUse.DOCUMENTS, MemoryAccount.COPIES * reply.size());
         }
     }
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import java.util.List;
@@ -25,7 +25,7 @@ final class ExhaustCursor {
     static boolean continues(Message request, Reply reply) {
         if (!request.has(Message.EXHAUST_ALLOWED)
                 || !"getMore".equals(request.body().firstName())
-                || request.body().array().length > RequestMemory.EXEMPT_BYTES) {
+                || request.body().array().length > MemoryAccount.EXEMPT_BYTES) {
             return false;
         }
         RawCursor cursor = reply.said().find("cursor");

@@ -2,8 +2,10 @@ package io.ostraka.wire.server;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.Incoming;
@@ -16,17 +18,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Reads one request within the memory budget, and holds its reservations until the reply has been sent.
- *
- * <p>Writers that wait for a transaction can fill the share that its next statement needs. Only a whole message shows whether it is
- * such a statement, so requests that wait for a stalled share are read ahead. Statements bypass the share; the rest wait on disk.
- */
+/** Admits one message by its header and reads it. Owns the request's memory account until the reply has been sent. */
 @NullMarked
 final class IncomingRequest implements AutoCloseable {
     private static final int OP_CODE_OFFSET = 12;
@@ -37,28 +33,42 @@ final class IncomingRequest implements AutoCloseable {
 
     private static final byte[] RAFT = (ClusterProtocol.RAFT + "\0").getBytes(StandardCharsets.US_ASCII);
 
-    /** How long a sender may hold a reservation for an incomplete request while other requests wait. */
+    /** How long a peer may hold memory for an incomplete message while other requests wait. */
     private static final long STALLED_NANOS = 15_000_000_000L;
 
-    private final MemoryBudget.Use use;
-    private final MemoryBudget.Reservation reservation;
-    private final MemoryBudget.Reservation readAhead = MemoryBudget.HEAP.open(MemoryBudget.Use.READ_AHEAD);
-    private final RequestMemory memory;
+    enum Sender {
+        UNAUTHENTICATED(Ceiling.LOGIN, MemoryUse.UNAUTHENTICATED, FrameBounds.HANDSHAKE_BYTES),
+        CLIENT(Ceiling.CLIENT_MESSAGE, MemoryUse.CLIENT_REQUESTS, MemoryAccount.EXEMPT_BYTES),
+        CLUSTER(Ceiling.CLUSTER_MESSAGE, MemoryUse.CLUSTER_REQUESTS, MemoryAccount.EXEMPT_BYTES);
+
+        private final Ceiling ceiling;
+        private final MemoryUse use;
+        private final int exemptBytes;
+
+        Sender(Ceiling ceiling, MemoryUse use, int exemptBytes) {
+            this.ceiling = ceiling;
+            this.use = use;
+            this.exemptBytes = exemptBytes;
+        }
+    }
+
     private final WireServer server;
-    private final long timeoutNanos;
+    private final Sender sender;
+    private final boolean multiplexed;
+    private final MemoryAccount memory;
     private volatile long admittedNanos;
+    private boolean examined;
     private boolean rejected;
 
     /** A multiplexed connection never waits, since that would delay its other requests; the sender retries. */
-    IncomingRequest(WireServer server, MemoryBudget.Use use, boolean multiplexed) {
+    IncomingRequest(WireServer server, Sender sender, boolean multiplexed) {
         this.server = server;
-        this.use = use;
-        reservation = MemoryBudget.HEAP.open(use);
-        memory = new RequestMemory(MemoryBudget.HEAP, server.clock());
-        timeoutNanos = multiplexed || use == MemoryBudget.Use.UNAUTHENTICATED ? 0 : RequestMemory.WAIT_TIMEOUT_NANOS;
+        this.sender = sender;
+        this.multiplexed = multiplexed;
+        memory = new MemoryAccount(MemoryPool.HEAP, sender.ceiling);
     }
 
-    RequestMemory memory() {
+    MemoryAccount memory() {
         return memory;
     }
 
@@ -73,33 +83,18 @@ final class IncomingRequest implements AutoCloseable {
             throw FrameException.tooLargeBeforeAuthentication(size(frame), maxBytes);
         }
         server.counters().received(frame.length);
-        boolean admitted = !rejected && (!isCompressed(frame) || readAhead.bytes() > 0 || admit(frame));
+        // A small frame arrives without being examined, but can expand to a large one.
+        boolean admitted = (isCompressed(frame) && !examined) ? admit(frame) : !rejected;
         admittedNanos = 0;
-        if (readAhead.bytes() > 0) {
-            long bytes = RequestMemory.COPIES * size(frame);
-            boolean inTransaction = isInTransaction(frame);
-            BooleanSupplier bypass = () -> inTransaction && reservation.tryBypass(bytes);
-            admitted = bypass.getAsBoolean();
-            if (!admitted && timeoutNanos > 0) {
-                try (ParkedFrame parked = new ParkedFrame(frame, server.spill())) {
-                    frame = Arrays.copyOf(frame, COMMAND_NAME_OFFSET); // Enough to reject the request.
-                    if (parked.isOnDisk()) {
-                        readAhead.close();
-                    }
-                    admitted = await(bytes, bypass);
-                    frame = admitted ? parked.read() : frame;
-                }
-            }
-            readAhead.close();
-        }
         if (admitted) {
             return Optional.of(FrameDecoder.decode(frame));
         }
         if (!isCompressed(frame) && (Bytes.getInt(frame, FrameBounds.HEADER) & Message.MORE_TO_COME) != 0) {
             throw new FrameException("no memory for an unacknowledged write");
         }
-        CommandException error = RequestMemory.exhausted("receive a request", size(frame));
-        if (use == MemoryBudget.Use.CLUSTER_REQUESTS) {
+        CommandException error =
+                MemoryAccount.overloaded(sender.use, size(frame)).labelled(CommandException.REPEATABLE_LABEL);
+        if (sender == Sender.CLUSTER) {
             error = error.with(new BsonDocument(ClusterProtocol.NOT_ADMITTED, BsonBoolean.TRUE));
         }
         // Whether a compressed request expects a reply is unknown, so its connection is closed.
@@ -108,31 +103,19 @@ final class IncomingRequest implements AutoCloseable {
 
     private boolean admit(byte[] start) {
         int size = size(start);
-        if (size > (use == MemoryBudget.Use.UNAUTHENTICATED ? FrameBounds.HANDSHAKE_BYTES : RequestMemory.EXEMPT_BYTES)
-                && !isReplication(start)) {
-            rejected = !await(RequestMemory.COPIES * size, () -> tryReadAhead(isCompressed(start) ? 2L * size : size));
+        examined = true;
+        if (size > sender.exemptBytes && !isReplication(start)) {
+            long bytes = size + (isCompressed(start) ? (long) Bytes.getInt(start, 0) : 0);
+            rejected = !memory.admission().receive(sender.use, bytes, !multiplexed, server.clock());
             admittedNanos = rejected ? 0 : server.nanos() | 1;
         }
         return !rejected;
     }
 
-    private boolean await(long bytes, BooleanSupplier whenStalled) {
-        long left = Math.max(0, timeoutNanos - memory.query().admissionNanos());
-        return memory.query().awaitAdmission(reservation, bytes, whenStalled, server.clock(), left);
-    }
-
-    private boolean tryReadAhead(long bytes) {
-        return use != MemoryBudget.Use.UNAUTHENTICATED && (readAhead.tryGrowTo(bytes) || readAhead.tryBypass(bytes));
-    }
-
-    private static boolean isInTransaction(byte[] frame) throws IOException {
-        return FrameDecoder.decode(frame) instanceof Incoming.Msg(var message, var _) && message.isInTransaction();
-    }
-
     /** Writes hold memory until they have replicated. Raft limits itself to one message per member. */
     private boolean isReplication(byte[] start) {
         int end = COMMAND_NAME_OFFSET + RAFT.length;
-        return use == MemoryBudget.Use.CLUSTER_REQUESTS
+        return sender == Sender.CLUSTER
                 && start.length >= end
                 && Arrays.equals(start, COMMAND_NAME_OFFSET, end, RAFT, 0, RAFT.length);
     }
@@ -153,16 +136,11 @@ final class IncomingRequest implements AutoCloseable {
     /** Whether a peer that is slow to send the request or to read the reply is keeping other requests waiting. */
     boolean stallsOthers(TransferWatch watch, long sendingSinceNanos) {
         long since = admittedNanos != 0 ? admittedNanos : sendingSinceNanos;
-        return watch.stalledNanos(since, server.nanos()) > STALLED_NANOS
-                && (reservation.isContended()
-                        || memory.isContended()
-                        || (readAhead.bytes() > 0 && MemoryBudget.HEAP.waiting(use) > 0));
+        return watch.stalledNanos(since, server.nanos()) > STALLED_NANOS && memory.isContended();
     }
 
     @Override
     public void close() {
         memory.close();
-        readAhead.close();
-        reservation.close();
     }
 }

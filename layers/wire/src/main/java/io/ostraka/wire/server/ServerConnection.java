@@ -8,8 +8,8 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Connection;
 import io.ostraka.core.operation.User;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * proved to be of the cluster, each request gets a thread of its own, unless it said that they come one by one.
  */
 final class ServerConnection {
-    private static final int UNPARKED_REPLY_BYTES = 256 << 10;
+    private static final int UNSPILLED_REPLY_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     /** Smaller answers do not get smaller. */
@@ -77,7 +77,7 @@ final class ServerConnection {
 
     private volatile Client client;
 
-    /** The next {@code getMore} of an exhaust cursor. It runs as a new request, with its own memory reservations. */
+    /** The next {@code getMore} of an exhaust cursor. It runs as a new request, with its own memory account. */
     private Optional<Incoming> repeated = Optional.empty();
 
     /** The request owned by the reading thread, or null. */
@@ -175,8 +175,10 @@ final class ServerConnection {
         current = new IncomingRequest(
                 server,
                 client.ofCluster()
-                        ? MemoryBudget.Use.CLUSTER_REQUESTS
-                        : lacksAuthentication() ? MemoryBudget.Use.UNAUTHENTICATED : MemoryBudget.Use.CLIENT_REQUESTS,
+                        ? IncomingRequest.Sender.CLUSTER
+                        : lacksAuthentication()
+                                ? IncomingRequest.Sender.UNAUTHENTICATED
+                                : IncomingRequest.Sender.CLIENT,
                 client.ofCluster() && !handshake.get().exclusive());
         try {
             Optional<Incoming> incoming = repeated.isPresent() ? repeated : limits.read(current, link, client);
@@ -201,7 +203,7 @@ final class ServerConnection {
     private boolean take(Incoming incoming) throws IOException {
         if (incoming instanceof Incoming.Msg msg
                 && handshake.isPresent()
-                && msg.message().body().size() <= RequestMemory.EXEMPT_BYTES
+                && msg.message().body().size() <= MemoryAccount.EXEMPT_BYTES
                 && ClusterHandshake.concerns(msg.message().body())) {
             return shakeHands(msg);
         }
@@ -260,12 +262,12 @@ final class ServerConnection {
                     if (hasRoomFor(reply)) {
                         send(id, answers, flags, reply, msg.compressor());
                     } else {
-                        try (ParkedFrame parked =
-                                new ParkedFrame(FrameEncoder.encode(id, answers, flags, reply), server.spill())) {
+                        try (SpilledFrame spilled = new SpilledFrame(
+                                FrameEncoder.encodeInParts(id, answers, flags, reply), server.spill())) {
                             int size = reply.size();
-                            reply = null; // It must not stay on the heap during the wait.
-                            awaitRoomForReply(size);
-                            send(parked.read());
+                            reply = null; // It must not stay on the heap while it is sent.
+                            spilled.sendTo(link);
+                            counters.sent(size);
                         }
                     }
                 } catch (IOException disconnected) {
@@ -282,26 +284,15 @@ final class ServerConnection {
 
     /**
      * A slow client holds its reply for minutes. A router cannot know the size of a shard's reply in advance, nor fail a write
-     * that has taken effect, so one that does not fit waits on disk. A member's reservation for documents covers its reply.
+     * that has taken effect, so one that does not fit is spilled. The charge for a document covers the reply built from it.
      */
-    private static boolean hasRoomFor(Reply reply) {
-        if (reply.size() <= UNPARKED_REPLY_BYTES) {
-            return true;
-        }
-        RequestMemory memory = RequestMemory.current();
-        return memory.documentBytes() > 0
+    private boolean hasRoomFor(Reply reply) {
+        MemoryAccount memory = MemoryAccount.current();
+        return reply.size() <= UNSPILLED_REPLY_BYTES
+                || memory.held(MemoryUse.DOCUMENTS) >= reply.size()
                 || reply.said().find("cursor") != null
-                || memory.tryReserveReply(reply.said().size());
-    }
-
-    private static void awaitRoomForReply(int size) throws IOException {
-        RequestMemory memory = RequestMemory.current();
-        memory.interruptWith(() -> {}); // The operation has ended.
-        try {
-            memory.reserveReply(size);
-        } catch (CommandException exhausted) {
-            throw new IOException(exhausted.getMessage(), exhausted);
-        }
+                || memory.tryHoldReply(reply.said().size())
+                || !server.spill().isThere();
     }
 
     private void refuse(Incoming.Wrong wrong) throws IOException {

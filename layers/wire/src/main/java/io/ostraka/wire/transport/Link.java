@@ -1,10 +1,10 @@
 package io.ostraka.wire.transport;
 
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -96,10 +96,9 @@ public interface Link extends Closeable {
     void close();
 
     /** Sends one frame that is given as consecutive parts of arrays. */
-    default void send(List<ByteBuffer> parts) throws IOException {
-        ByteBuffer frame = ByteBuffer.allocate(
-                parts.stream().mapToInt(ByteBuffer::remaining).sum());
-        parts.forEach(frame::put);
-        send(frame.array());
+    default void send(Iterable<ByteBuffer> parts) throws IOException {
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        parts.forEach(part -> frame.write(part.array(), part.arrayOffset() + part.position(), part.remaining()));
+        send(frame.toByteArray());
     }
 }

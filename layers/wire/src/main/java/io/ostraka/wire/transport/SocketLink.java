@@ -1,7 +1,7 @@
 package io.ostraka.wire.transport;
 
 import io.ostraka.core.bson.Bytes;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.tls.Tls;
 import io.ostraka.wire.tls.TlsMode;
@@ -15,7 +15,6 @@ import java.net.SocketOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,7 +36,7 @@ final class SocketLink implements Link {
     /** Where requests are larger, one who sent such gets a buffer for the next, up to this. */
     private static final int LARGEST_BUFFER = FrameBounds.HANDSHAKE_BYTES;
     /** What is allocated on a length's word alone; more only as bytes arrive. */
-    private static final int TRUSTED = RequestMemory.EXEMPT_BYTES;
+    private static final int TRUSTED = MemoryAccount.EXEMPT_BYTES;
 
     /** The JDK writes no more than this at once. */
     private static final int WRITE_BYTES = 128 << 10;
@@ -294,7 +293,7 @@ final class SocketLink implements Link {
     }
 
     @Override
-    public void send(List<ByteBuffer> parts) throws IOException {
+    public void send(Iterable<ByteBuffer> parts) throws IOException {
         sendingSince = clock.nanos() | 1;
         try {
             for (ByteBuffer part : parts) {

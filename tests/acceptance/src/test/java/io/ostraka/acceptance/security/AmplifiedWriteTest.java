@@ -133,12 +133,10 @@ class AmplifiedWriteTest extends SmallServersFixture {
             }
             clients.forEach(client -> client.post(request));
             try (WireClient observer = new WireClient(servers.router, "root")) {
-                Awaiting.await(() -> observer.run("{serverStatus: 1}")
-                                .getDocument("memoryBudget")
-                                .getDocument("replies")
-                                .getNumber("waiting")
+                Awaiting.await(() -> observer.run("{count: 'unread', query: {n: 45}}")
+                                .getNumber("n")
                                 .intValue()
-                        > 25);
+                        == 1);
             }
             // The server may close the slowest clients first.
             List<Callable<Integer>> readers = clients.stream()

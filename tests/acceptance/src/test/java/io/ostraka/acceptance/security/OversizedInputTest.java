@@ -398,7 +398,7 @@ class OversizedInputTest extends SmallServersFixture {
             root.run("{insert: 'held', documents: [{_id: 1}]}");
             root.run(update + ", startTransaction: true" + transaction);
             List<Future<BsonDocument>> writes = startWriters(threads, host, 40, update + "}");
-            Awaiting.await(() -> waitingFor("clientRequests", root) > 30);
+            Awaiting.await(() -> waitingFor("clientRequests", root) + waitingFor("documents", root) > 20);
             root.run(update + transaction);
             root.run("{commitTransaction: 1, $db: 'admin'" + transaction);
             for (Future<BsonDocument> reply : writes) {
@@ -425,7 +425,7 @@ class OversizedInputTest extends SmallServersFixture {
             // The commit reads the session record, which now holds a large image.
             root.run("{findAndModify: 'hot', query: {_id: 2}, update: {$inc: {n: 1}}" + session + "NumberLong(1)}");
             root.run(increment + ", startTransaction: true" + transaction);
-            List<Future<BsonDocument>> writes = startWriters(threads, servers.member, 20, increment + "}");
+            List<Future<BsonDocument>> writes = startWriters(threads, servers.member, 30, increment + "}");
             Awaiting.await(() -> waitingFor("documents", root) > 0);
             root.run("{find: 'hot', filter: {_id: 2}" + transaction);
             // The document grows, so each writer needs more memory once it has the lock.

@@ -7,7 +7,8 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,6 @@ class PastCatalogTest {
     }
 
     private static long reserved() {
-        return MemoryBudget.HEAP.reserved(MemoryBudget.Use.PAST_CATALOGS);
+        return MemoryPool.HEAP.reserved(MemoryUse.PAST_CATALOGS);
     }
 }

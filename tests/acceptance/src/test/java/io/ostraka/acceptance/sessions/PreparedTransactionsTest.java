@@ -15,10 +15,13 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.AsCluster;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.FullPool;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -158,14 +161,13 @@ class PreparedTransactionsTest {
 
     @Test
     void aLargeCommitWaitsForMemory() {
-        MemoryBudget budget = MemoryBudget.HEAP;
-        MemoryBudget.Use use = MemoryBudget.Use.PREPARED;
+        MemoryPool budget = MemoryPool.HEAP;
+        MemoryUse use = MemoryUse.PREPARED;
         try (ClientSession session = begin()) {
             things.insertOne(session, new Document("padding", new byte[100_000]));
             BsonTimestamp time = prepare(session);
             CompletableFuture<Void> commit;
-            try (MemoryBudget.Reservation all = budget.open(use)) {
-                Awaiting.await(() -> all.tryGrowWithinShare(budget.limit(use)));
+            try (FullPool _ = new FullPool(Ceiling.CLUSTER_URGENT)) {
                 commit = CompletableFuture.runAsync(() -> commit(session, time), Thread.ofPlatform()::start);
                 Awaiting.await(() -> budget.waiting(use) > 0);
             }

@@ -16,9 +16,12 @@ import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.FullPool;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
-import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,17 +120,15 @@ class GlobalIndexTest {
     @Test
     void manyEntriesWaitForMemoryWhileFewDoNot() {
         create(EMAIL);
-        MemoryBudget budget = MemoryBudget.HEAP;
-        MemoryBudget.Use entries = MemoryBudget.Use.INDEX_ENTRIES;
+        MemoryPool budget = MemoryPool.HEAP;
+        MemoryUse entries = MemoryUse.INDEX_ENTRIES;
         CompletableFuture<Void> large;
-        try (MemoryBudget.Reservation all = budget.open(entries)) {
-            Awaiting.await(() -> all.tryGrowTo(budget.limit(entries)));
+        try (FullPool _ = new FullPool(Ceiling.CLIENT)) {
             large = CompletableFuture.runAsync(
                     () -> users.insertOne(
                             user(0, 15, IntStream.range(0, 1_000).boxed().toList())),
                     Thread.ofPlatform()::start);
             Awaiting.await(() -> budget.waiting(entries) > 0);
-            assertThat(budget.reserved(MemoryBudget.Use.RETAINED)).isGreaterThan(160_000);
             users.insertOne(user(1, 15, "small"));
         }
         large.join();

@@ -91,7 +91,9 @@ public final class BulkWriteResults {
             boolean ofAll = operation.isInTransaction()
                     ? RetryLabels.isTransient(failed.code())
                     : operation.options().txnNumber().isPresent() && RetryLabels.isRetryable(failed.code());
-            if (ofAll || failed.code().kind() != io.ostraka.core.error.ErrorCode.Kind.USER && rows.isEmpty()) {
+            if (ofAll
+                    || operation.repeatsAfter(failed)
+                    || failed.code().kind() != io.ostraka.core.error.ErrorCode.Kind.USER && rows.isEmpty()) {
                 throw failed;
             }
             for (int i = 0; i < run.statements().size() && !stopped; i++) {
@@ -191,7 +193,7 @@ public final class BulkWriteResults {
         if (request.batchSize().isPresent() || bytes > SINGLE_BATCH_BYTES) {
             reply.elements(openCursor.apply(rows));
         } else {
-            operation.memory().reserveReply((int) bytes);
+            operation.memory().holdReply((int) bytes);
             reply.openDocument("cursor").openArray("firstBatch");
             for (int i = 0; i < rows.size(); i++) {
                 reply.put(Integer.toString(i), rows.get(i));

@@ -2,7 +2,7 @@ package io.ostraka.command.request.write;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.MemoryAccount;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,7 +25,7 @@ public final class UpsertedIdLimit {
                     "The batch stopped because its upserted _id values do not fit in a reply. Send smaller batches.");
         }
         if (bytes > EXEMPT_BYTES) {
-            RequestMemory.current().reserveReply(bytes);
+            MemoryAccount.current().holdReply(bytes);
         }
     }
 }

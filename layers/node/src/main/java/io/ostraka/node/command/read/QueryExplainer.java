@@ -9,8 +9,8 @@ import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.request.read.ExplainRequest.Verbosity;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
@@ -197,9 +197,9 @@ public final class QueryExplainer {
         List<PlanNode> printed = new ArrayList<>(List.of(plan));
         choice.ifPresent(each -> printed.addAll(each.rejected()));
         // Statistics repeat the plans, and the reply repeats the filter twice.
-        QueryMemory.current()
+        MemoryAccount.current()
                 .holdExpansion((verbosity == QUERY_PLANNER ? 1 : 3)
-                                * PlanMemory.printedBytes(printed, MemoryBudget.HEAP.capacity())
+                                * PlanMemory.printedBytes(printed, MemoryPool.HEAP.capacity())
                         + 2L
                                 * OperatorMemory.ENCODING_COPIES
                                 * new ValueSize("explain")

@@ -147,7 +147,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
                     if (bytes > BatchReply.MAX_BYTES && !points.isEmpty()) {
                         break;
                     }
-                    operation.memory().reserveReply(bytes);
+                    operation.memory().holdReply(bytes);
                     points.add(point);
                     last = bound;
                     count = 0;

@@ -115,6 +115,9 @@ public final class DocumentCursor implements OpenCursor {
                 return false;
             }
             kept = null;
+            if (batch.endsEarly()) {
+                return false;
+            }
             if (batch.isFull() && batch.count() >= batch.maxDocuments()) {
                 // Reads ahead, so that the cursor does not end with an empty batch.
                 kept = documents.next();

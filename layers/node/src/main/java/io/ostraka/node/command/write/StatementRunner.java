@@ -116,7 +116,7 @@ final class StatementRunner {
                         continue;
                     }
                 }
-                add(i, once(session, i, statement));
+                add(i, alone(session, i, statement));
                 if (most < 2 && i % BATCHING_RETRY_INTERVAL == 0 && !operation.isInTransaction()) {
                     most = 2;
                 }
@@ -146,7 +146,7 @@ final class StatementRunner {
                     upserted.size());
         }
         if (upsertedBytes > UpsertedIdLimit.EXEMPT_BYTES) {
-            operation.memory().reserveReply(upsertedBytes);
+            operation.memory().holdReply(upsertedBytes);
         }
     }
 
@@ -186,6 +186,16 @@ final class StatementRunner {
         } catch (CommandException wrong) {
             return Optional.empty();
         }
+    }
+
+    /** A retryable write is repeated as a whole instead, without its session's lock, and so is a transaction's statement. */
+    private RawDocument alone(HeldSession session, int index, Statement statement) {
+        if (operation.isRepeatable() || operation.isInTransaction()) {
+            return once(session, index, statement);
+        }
+        long proposals = operation.writes().proposals();
+        return operation.repeatIfRefused(
+                () -> operation.writes().proposals() == proposals, () -> once(session, index, statement));
     }
 
     private RawDocument once(HeldSession session, int index, Statement statement) {

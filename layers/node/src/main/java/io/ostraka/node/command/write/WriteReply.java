@@ -54,6 +54,8 @@ final class WriteReply {
         if (operation.isInTransaction() && RetryLabels.isTransient(error.code())) {
             return true;
         }
-        return error.code().kind() == ErrorCode.Kind.FAILOVER || ENDS.contains(error.code());
+        return operation.repeatsAfter(error)
+                || error.code().kind() == ErrorCode.Kind.FAILOVER
+                || ENDS.contains(error.code());
     }
 }

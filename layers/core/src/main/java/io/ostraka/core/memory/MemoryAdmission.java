@@ -1,0 +1,157 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Takes one request through the pool's queue, which is the only place where it waits for memory: before its message is read,
+ * before it is parsed, and after a refusal that came before any effect. Used by the request's own thread.
+ */
+@NullMarked
+public final class MemoryAdmission {
+    /** A request fails after this long without an older one being admitted. */
+    public static final long TIMEOUT_NANOS = 60_000_000_000L;
+
+    /**
+     * The same while messages cannot be read. The running requests may be waiting for a transaction whose next statement is
+     * among those, so the queued ones make room.
+     */
+    static final long STALLED_NANOS = 10_000_000_000L;
+
+    private static final long POLL_NANOS = 1_000_000_000;
+
+    /** Waits for a future for at most some time. It throws if the request is killed or times out. */
+    @FunctionalInterface
+    public interface Waiter {
+        void waitFor(CompletableFuture<?> future, long nanos);
+    }
+
+    private final MemoryAccount account;
+    private MemoryUse messageUse = MemoryUse.CLIENT_REQUESTS;
+    private long messageBytes;
+    private long waitedNanos;
+    private long nanosSinceAdvance;
+
+    MemoryAdmission(MemoryAccount account) {
+        this.account = account;
+    }
+
+    /** The time spent in the queue, which counts towards {@code maxTimeMS}. */
+    public long waitedNanos() {
+        return waitedNanos;
+    }
+
+    /** Admits a message by its size, before it is read. Returns false if it was rejected. */
+    public boolean receive(MemoryUse use, long bytes, boolean mayWait, Clock clock) {
+        messageUse = use;
+        messageBytes = bytes;
+        if (!mayWait) {
+            return account.tryHoldExceeding(use, bytes);
+        }
+        try {
+            await(use, account.enter(account.ceiling(), use, bytes), clock, (future, nanos) -> {
+                try {
+                    var _ = clock.await(future, nanos);
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                    throw ErrorCode.INTERRUPTED.because("The connection's thread received an interrupt");
+                }
+            });
+            return true;
+        } catch (CommandException _) {
+            return false;
+        }
+    }
+
+    /** Admits the request to work on its message and its parsed form. Throws ExceededMemoryLimit if it is rejected. */
+    public void start(Ceiling ceiling, MemoryUse parsedUse, long parsedBytes, Clock clock, Waiter waiter) {
+        MemoryPool pool = account.pool();
+        long limit = ceiling.queues() ? pool.maxQueryBytes() : pool.limit(ceiling);
+        if (parsedBytes > limit) {
+            throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "Parsing the request needs about %d bytes, but the limit is %d. Split the request, or give the server a larger heap.",
+                    parsedBytes, limit);
+        }
+        var _ = account.enter(ceiling, messageUse, MemoryAccount.COPIES * messageBytes);
+        long size = account.enter(ceiling, parsedUse, account.held(parsedUse) + parsedBytes);
+        await(messageBytes > 0 ? messageUse : parsedUse, size, clock, waiter);
+    }
+
+    /**
+     * Runs an attempt. If that is refused memory and can be repeated, releases its memory, queues for the size that is now
+     * known, and runs it again. The attempt must release its locks and values when it throws.
+     *
+     * @param repeatable whether the attempt has had no effect so far; otherwise it grows under the urgent ceiling
+     */
+    public <T> T repeating(BooleanSupplier repeatable, Clock clock, Waiter waiter, Supplier<T> attempt) {
+        if (!account.isCharged()) {
+            return attempt.get();
+        }
+        MemoryAccount.Savepoint start = account.savepoint();
+        BooleanSupplier enclosing = account.repeatableWhile(repeatable);
+        try {
+            for (long size = 0; ; ) {
+                try {
+                    return attempt.get();
+                } catch (CommandException error) {
+                    MemoryAccount.Refusal refusal =
+                            error.isOverload() && repeatable.getAsBoolean() ? account.takeRefusal() : null;
+                    if (refusal == null || !account.ceiling().queues()) {
+                        throw error;
+                    }
+                    account.rollBack(start);
+                    // Doubling bounds the attempts of an operator that grows in small steps.
+                    size = Math.max(
+                            refusal.bytes(), Math.min(2 * size, account.pool().capacity()));
+                    await(refusal.use(), size, clock, waiter);
+                    account.admitted(size);
+                }
+            }
+        } finally {
+            var _ = account.repeatableWhile(enclosing);
+        }
+    }
+
+    private void await(MemoryUse use, long size, Clock clock, Waiter waiter) {
+        MemoryPool.Ticket ticket = account.requestAdmission(use, size);
+        if (ticket == null) {
+            return;
+        }
+        try {
+            for (long seen = 0; !ticket.admitted.isDone(); ) {
+                if (ticket.advances != seen) {
+                    seen = ticket.advances;
+                    nanosSinceAdvance = 0;
+                }
+                if (hasTimedOut()) {
+                    throw MemoryAccount.overloaded(use, size);
+                }
+                long start = clock.nanos();
+                try {
+                    waiter.waitFor(ticket.admitted, POLL_NANOS);
+                } finally {
+                    long waited = clock.nanos() - start;
+                    waitedNanos += waited;
+                    nanosSinceAdvance += waited;
+                }
+            }
+        } finally {
+            account.pool().leave(ticket);
+        }
+    }
+
+    private boolean hasTimedOut() {
+        Ceiling ceiling = account.ceiling();
+        boolean makesRoom = messageBytes > 0 && (ceiling == Ceiling.CLIENT || ceiling == Ceiling.CLUSTER);
+        return !ceiling.queues()
+                || nanosSinceAdvance >= TIMEOUT_NANOS
+                || (nanosSinceAdvance >= STALLED_NANOS
+                        && makesRoom
+                        && account.pool().hasUnreadMessages());
+    }
+}
