@@ -5,6 +5,7 @@ import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.SecuritySpecs;
 import io.ostraka.core.bson.RawDocument;
@@ -44,10 +45,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RoleBasedAccess implements AccessControl {
     private static final long LOOKUP_TIMEOUT_MILLIS = 5_000;
-    /** What a loopback client may run until the first user or role exists. */
-    private static final Set<String> SETUP_COMMANDS =
-            Set.of("createUser", "createRole", "replSetInitiate", "replSetReconfig", "replSetGetStatus", "addShard");
-
     private static final Set<String> USER_CHANGES = SecuritySpecs.USER_MANAGEMENT.stream()
             .filter(spec -> spec.needs().kind() == CommandRequirements.Kind.WRITE)
             .map(CommandSpec::name)
@@ -223,7 +220,7 @@ public final class RoleBasedAccess implements AccessControl {
     private boolean isSetup(Command<?> command, Fields fields, Client client) {
         if (hadUsers
                 || !parameters.localhostException()
-                || !SETUP_COMMANDS.contains(command.name())
+                || !command.is(CommandTrait.LOCALHOST_SETUP)
                 || !Set.of("admin", "$external").contains(fields.database())
                 || client.connection()
                         .remoteAddress()

@@ -21,7 +21,12 @@ public interface Command<R> {
     /** The privilege and server state that the command requires. */
     CommandRequirements needs();
 
-    /** Whether it may be a statement of a multi-document transaction. */
+    /** Whether its declaration has a trait. */
+    default boolean is(CommandTrait trait) {
+        return false;
+    }
+
+    /** Whether this implementation runs in multi-document transactions. */
     default boolean inTransactions() {
         return false;
     }

@@ -23,6 +23,11 @@ public interface CommandDecorator<R> extends Command<R> {
     }
 
     @Override
+    default boolean is(CommandTrait trait) {
+        return inner().is(trait);
+    }
+
+    @Override
     default boolean inTransactions() {
         return inner().inTransactions();
     }

@@ -3,6 +3,7 @@ package io.ostraka.command.dispatch;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -17,23 +18,34 @@ import org.jspecify.annotations.NullMarked;
  * @param <R> the parsed request
  */
 @NullMarked
-public record CommandSpec<R>(String name, List<String> aliases, CommandRequirements needs, Function<Fields, R> parser) {
+public record CommandSpec<R>(
+        String name,
+        List<String> aliases,
+        CommandRequirements needs,
+        Set<CommandTrait> traits,
+        Function<Fields, R> parser) {
     public CommandSpec {
         aliases = List.copyOf(aliases);
+        traits = Set.copyOf(traits);
     }
 
     /** Declares a command whose handler reads the fields itself. It accepts unknown fields until it is given a parser. */
     public static CommandSpec<Fields> of(String name, CommandRequirements needs, String... aliases) {
-        return new CommandSpec<>(name, List.of(aliases), needs, Fields::ignoreUnknown);
+        return new CommandSpec<>(name, List.of(aliases), needs, Set.of(), Fields::ignoreUnknown);
     }
 
     /** Declares a command that only processes of the same cluster may send. */
     public static <R> CommandSpec<R> internal(String name, CommandRequirements.Kind kind, Function<Fields, R> parser) {
-        return new CommandSpec<>(name, List.of(), CommandRequirements.internal(kind), parser);
+        return new CommandSpec<>(name, List.of(), CommandRequirements.internal(kind), Set.of(), parser);
     }
 
     public <T> CommandSpec<T> withParser(Function<Fields, T> replacement) {
-        return new CommandSpec<>(name, aliases, needs, replacement);
+        return new CommandSpec<>(name, aliases, needs, traits, replacement);
+    }
+
+    /** Returns this declaration with these traits instead of its own. */
+    public CommandSpec<R> with(CommandTrait... declared) {
+        return new CommandSpec<>(name, aliases, needs, Set.of(declared), parser);
     }
 
     /** Returns the config server's form of this command: internal, because the forwarding router has authorized it. */
@@ -43,7 +55,7 @@ public record CommandSpec<R>(String name, List<String> aliases, CommandRequireme
 
     /** Like {@link #forwarded()}, for a command that is of another kind on the config server. */
     public CommandSpec<R> forwarded(CommandRequirements.Kind kind) {
-        return new CommandSpec<>(name, aliases, CommandRequirements.internal(kind), parser);
+        return new CommandSpec<>(name, aliases, CommandRequirements.internal(kind), traits, parser);
     }
 
     /** Implements the command with a function that returns the reply without {@code ok}. */

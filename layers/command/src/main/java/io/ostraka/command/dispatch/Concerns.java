@@ -31,9 +31,6 @@ final class Concerns {
 
     private static final Set<String> IN_TRANSACTIONS = Set.of("local", "majority", "snapshot");
 
-    private static final Set<String> AT_SNAPSHOT =
-            Set.of("aggregate", "distinct", "explain", "find", "getMore", "killCursors", "dbHash");
-
     private Concerns() {}
 
     /** Validates a write concern. */
@@ -101,7 +98,7 @@ final class Concerns {
                 : command.needs().kind() != CommandRequirements.Kind.WRITE
                         && !(level.get().equals("snapshot")
                                 && command.needs().kind() == CommandRequirements.Kind.READ
-                                && !AT_SNAPSHOT.contains(command.name()));
+                                && !command.is(CommandTrait.AT_SNAPSHOT));
         if (!has) {
             throw INVALID_OPTIONS.because(
                     "Command %s does not support { readConcern: { level: \"%s\" } }%s",

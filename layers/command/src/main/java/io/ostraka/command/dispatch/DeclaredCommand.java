@@ -28,6 +28,11 @@ public abstract class DeclaredCommand<R> implements Command<R> {
     }
 
     @Override
+    public final boolean is(CommandTrait trait) {
+        return spec.traits().contains(trait);
+    }
+
+    @Override
     public final R parse(Fields fields) {
         return spec.parser().apply(fields);
     }

@@ -58,12 +58,6 @@ public final class Dispatcher {
 
     private static final int ADDED_BYTES = 192;
 
-    /** Commands with a read concern. */
-    private static final Set<String> READS = Set.of("aggregate", "count", "distinct", "find");
-
-    /** Commit and abort take a write concern; statements in a transaction do not. */
-    private static final Set<String> ENDS = Set.of("abortTransaction", "commitTransaction");
-
     /** State change errors, which make drivers refresh their topology. */
     private static final Set<ErrorCode> OF_STATE = Set.of(
             ErrorCode.PRIMARY_STEPPED_DOWN,
@@ -402,13 +396,13 @@ public final class Dispatcher {
     private Optional<RawDocument> withDefaults(
             Command<?> command, RawDocument body, Operation.Options options, Supplier<Operation> waiter) {
         boolean inside = options.transaction() != Operation.InTransaction.NO;
-        boolean writes = ENDS.contains(command.name())
+        boolean writes = command.is(CommandTrait.ENDS_TRANSACTION)
                 || command.needs().kind() != CommandRequirements.Kind.CONTROL
                         && WriteConcernGate.writes(command, body)
                         && !inside
                         && !command.needs().internal()
                         && !command.name().equals(SETS_DEFAULTS);
-        boolean reads = READS.contains(command.name()) && !inside;
+        boolean reads = command.is(CommandTrait.QUERY) && !inside;
         Optional<RawDocument> write = writes
                 ? completeWriteConcern(options.writeConcern().orElse(RawDocument.EMPTY), waiter)
                 : Optional.empty();
@@ -515,7 +509,7 @@ public final class Dispatcher {
     }
 
     private static <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
-        boolean endsTransaction = ENDS.contains(command.name());
+        boolean endsTransaction = command.is(CommandTrait.ENDS_TRANSACTION);
         Supplier<RawDocument> run = () -> command.run(request, operation);
         try {
             return waiter.repeatIfRefused(

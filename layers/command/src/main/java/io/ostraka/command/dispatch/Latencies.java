@@ -2,7 +2,6 @@ package io.ostraka.command.dispatch;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonArray;
@@ -24,8 +23,6 @@ final class Latencies {
             this.field = field;
         }
     }
-
-    private static final Set<String> READS = Set.of("aggregate", "count", "distinct", "find", "getMore");
 
     /** Buckets double in width; in this range of microseconds there are two per doubling. */
     private static final int HALVED_FROM = 11;
@@ -52,7 +49,7 @@ final class Latencies {
     void add(Command<?> command, long tookNanos) {
         Group group = command.needs().kind() == CommandRequirements.Kind.WRITE
                 ? Group.WRITES
-                : READS.contains(command.name()) ? Group.READS : Group.COMMANDS;
+                : command.is(CommandTrait.QUERY) || command.name().equals("getMore") ? Group.READS : Group.COMMANDS;
         Row row = rows.get(group);
         long micros = tookNanos / 1_000;
         row.micros.add(micros);

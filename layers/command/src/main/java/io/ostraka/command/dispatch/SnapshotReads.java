@@ -7,7 +7,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
@@ -25,8 +24,6 @@ public record SnapshotReads<R>(Command<R> inner, Times times) implements Command
 
     private static final int ATTEMPTS = 8;
 
-    private static final Set<String> NAMES = Set.of("aggregate", "distinct", "find");
-
     /** Decorates the commands that support snapshot reads. */
     public static List<Command<?>> wrap(List<Command<?>> commands, Times times) {
         return commands.stream()
@@ -35,7 +32,9 @@ public record SnapshotReads<R>(Command<R> inner, Times times) implements Command
     }
 
     private static <R> Command<R> wrap(Command<R> command, Times times) {
-        return NAMES.contains(command.name()) ? new SnapshotReads<>(command, times) : command;
+        return command.is(CommandTrait.QUERY) && command.is(CommandTrait.AT_SNAPSHOT)
+                ? new SnapshotReads<>(command, times)
+                : command;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ostraka.core.operation.Operations;
 import io.ostraka.wire.message.ClusterProtocol;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -23,27 +24,12 @@ public final class WriteBlock {
     /** The application name that requests a bypass. The privilege alone is not enough, because {@code root} has it. */
     public static final String BYPASSING_APPLICATION = "ostraka sync";
 
-    /** Commands on {@code admin} that write to user databases. */
-    private static final Set<String> CROSS_DATABASE = Set.of(
-            "applyOps",
-            "bulkWrite",
-            "moveCollection",
-            "refineCollectionShardKey",
-            "renameCollection",
-            "reshardCollection",
-            "revertReshardCollection",
-            "setShardKey",
-            "shardCollection",
-            "unshardCollection");
-
     /** The actions of commands that write only to {@code admin}, on whichever database they run. */
     private static final Set<String> USER_MANAGEMENT =
             Set.of("changePassword", "createRole", "createUser", "dropRole", "dropUser", "grantRole", "revokeRole");
 
     private static final String ANY_USER_DATABASE = "";
 
-    private static final Set<String> DOCUMENT_WRITES =
-            Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
     private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
 
     /** The {@code _id} of a shard's copy of the setting in {@code config.settings}. */
@@ -67,7 +53,7 @@ public final class WriteBlock {
             }
             return;
         }
-        if (CROSS_DATABASE.contains(command.name())) {
+        if (command.is(CommandTrait.CROSS_DATABASE_WRITE)) {
             rules.awaitWriteBlockState(operation);
             check(rules, ANY_USER_DATABASE, operation.client());
         } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
@@ -101,9 +87,9 @@ public final class WriteBlock {
     }
 
     /** Waits up to ten seconds for the writes that this process has already admitted. */
-    public static void awaitAdmitted(Operations operations, Operation waiting) {
+    public static void awaitAdmitted(Operations operations, Predicate<String> isDocumentWrite, Operation waiting) {
         Set<Operation> admitted = operations.all().stream()
-                .filter(each -> DOCUMENT_WRITES.contains(each.command()) && !bypasses(each.client()))
+                .filter(each -> isDocumentWrite.test(each.command()) && !bypasses(each.client()))
                 .collect(Collectors.toSet());
         for (int i = 0; i < MAX_POLLS && operations.all().stream().anyMatch(admitted::contains); i++) {
             waiting.sleep(POLL_INTERVAL);

@@ -6,6 +6,10 @@ import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
 import static io.ostraka.command.dispatch.CommandRequirements.read;
 import static io.ostraka.command.dispatch.CommandRequirements.write;
+import static io.ostraka.command.dispatch.CommandTrait.AUDITED;
+import static io.ostraka.command.dispatch.CommandTrait.CROSS_DATABASE_WRITE;
+import static io.ostraka.command.dispatch.CommandTrait.NAMES_NAMESPACE;
+import static io.ostraka.command.dispatch.CommandTrait.TRANSACTION_STATEMENT;
 
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
@@ -32,10 +36,13 @@ public final class CatalogSpecs {
             CommandSpec.of("collMod", write("collMod")).withParser(CollModRequest::parse);
     public static final CommandSpec<CappedRequest> CONVERT_TO_CAPPED =
             CommandSpec.of("convertToCapped", write("convertToCapped")).withParser(CappedRequest::parseConversion);
-    public static final CommandSpec<CreateRequest> CREATE =
-            CommandSpec.of("create", write("createCollection")).withParser(CreateRequest::parse);
-    public static final CommandSpec<CreateIndexesRequest> CREATE_INDEXES =
-            CommandSpec.of("createIndexes", write("createIndex")).withParser(CreateIndexesRequest::parse);
+    public static final CommandSpec<CreateRequest> CREATE = CommandSpec.of("create", write("createCollection"))
+            .withParser(CreateRequest::parse)
+            .with(TRANSACTION_STATEMENT);
+    public static final CommandSpec<CreateIndexesRequest> CREATE_INDEXES = CommandSpec.of(
+                    "createIndexes", write("createIndex"))
+            .withParser(CreateIndexesRequest::parse)
+            .with(TRANSACTION_STATEMENT);
     public static final CommandSpec<Namespace> DROP =
             CommandSpec.of("drop", write("dropCollection")).withParser(CatalogSpecs::parseDrop);
     public static final CommandSpec<Fields> DROP_DATABASE =
@@ -53,15 +60,19 @@ public final class CatalogSpecs {
             CommandSpec.of("planCacheClear", read("planCacheWrite")).withParser(PlanCacheRequest::parse);
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR_FILTERS = CommandSpec.of(
                     "planCacheClearFilters", read("planCacheIndexFilter"))
-            .withParser(PlanCacheRequest::parse);
+            .withParser(PlanCacheRequest::parse)
+            .with(AUDITED);
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_LIST_FILTERS =
             CommandSpec.of("planCacheListFilters", read("planCacheIndexFilter")).withParser(PlanCacheRequest::parse);
-    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_SET_FILTER =
-            CommandSpec.of("planCacheSetFilter", read("planCacheIndexFilter")).withParser(PlanCacheRequest::parse);
+    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_SET_FILTER = CommandSpec.of(
+                    "planCacheSetFilter", read("planCacheIndexFilter"))
+            .withParser(PlanCacheRequest::parse)
+            .with(AUDITED);
     public static final CommandSpec<Fields> RE_INDEX = CommandSpec.of("reIndex", write("reIndex"));
     public static final CommandSpec<RenameRequest> RENAME_COLLECTION = CommandSpec.of(
                     "renameCollection", admin("renameCollectionSameDB", WRITE))
-            .withParser(RenameRequest::parse);
+            .withParser(RenameRequest::parse)
+            .with(CROSS_DATABASE_WRITE, NAMES_NAMESPACE);
     public static final CommandSpec<Fields> SET_INDEX_COMMIT_QUORUM =
             CommandSpec.of("setIndexCommitQuorum", write("createIndex"));
 

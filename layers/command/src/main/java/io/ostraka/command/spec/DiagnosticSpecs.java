@@ -8,6 +8,8 @@ import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.cluster;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
 import static io.ostraka.command.dispatch.CommandRequirements.read;
+import static io.ostraka.command.dispatch.CommandTrait.AT_SNAPSHOT;
+import static io.ostraka.command.dispatch.CommandTrait.NAMES_NAMESPACE;
 
 import io.ostraka.command.dispatch.CommandRequirements.Scope;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -26,7 +28,8 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> CURRENT_OP = CommandSpec.of("currentOp", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> DATA_SIZE =
             CommandSpec.of("dataSize", database("find", READ).on(Scope.NAMED_COLLECTION), "datasize");
-    public static final CommandSpec<Fields> DB_HASH = CommandSpec.of("dbHash", database("dbHash", READ), "dbhash");
+    public static final CommandSpec<Fields> DB_HASH =
+            CommandSpec.of("dbHash", database("dbHash", READ), "dbhash").with(AT_SNAPSHOT);
     public static final CommandSpec<Fields> DB_STATS = CommandSpec.of("dbStats", database("dbStats", READ), "dbstats");
     public static final CommandSpec<Fields> FEATURES = CommandSpec.of("features", NOTHING.on(Scope.AUTHENTICATED));
     public static final CommandSpec<Fields> GET_CMD_LINE_OPTS =
@@ -55,7 +58,8 @@ public final class DiagnosticSpecs {
     // The console's commands reveal key values, as currentOp does, so they require its privilege.
     public static final CommandSpec<Fields> BROADCAST_QUERIES =
             CommandSpec.of("broadcastQueries", admin("inprog", CONTROL));
-    public static final CommandSpec<Fields> CHUNK_MAP = CommandSpec.of("chunkMap", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CHUNK_MAP =
+            CommandSpec.of("chunkMap", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
     public static final CommandSpec<Fields> CLUSTER_TRAFFIC =
             CommandSpec.of("clusterTraffic", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CLUSTER_OVERVIEW =
@@ -64,9 +68,10 @@ public final class DiagnosticSpecs {
             CommandSpec.of("clusterOperations", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CLUSTER_RESOURCES =
             CommandSpec.of("clusterResources", admin("inprog", CONTROL));
-    public static final CommandSpec<Fields> KEY_HEAT_MAP = CommandSpec.of("keyHeatMap", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> KEY_HEAT_MAP =
+            CommandSpec.of("keyHeatMap", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =
-            CommandSpec.of("shardKeyReport", admin("inprog", CONTROL));
+            CommandSpec.of("shardKeyReport", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
 
     private DiagnosticSpecs() {}
 }

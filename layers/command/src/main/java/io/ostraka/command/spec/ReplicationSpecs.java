@@ -5,6 +5,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.Kind.STATELESS;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
+import static io.ostraka.command.dispatch.CommandTrait.LOCALHOST_SETUP;
 
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
@@ -24,14 +25,17 @@ public final class ReplicationSpecs {
             CommandSpec.of("replSetGetConfig", admin("replSetGetConfig", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_GET_RBID =
             CommandSpec.of("replSetGetRBID", admin("internal", STATELESS));
-    public static final CommandSpec<Fields> REPL_SET_GET_STATUS =
-            CommandSpec.of("replSetGetStatus", admin("replSetGetStatus", STATELESS));
-    public static final CommandSpec<Fields> REPL_SET_INITIATE =
-            CommandSpec.of("replSetInitiate", admin("replSetConfigure", CONTROL));
+    public static final CommandSpec<Fields> REPL_SET_GET_STATUS = CommandSpec.of(
+                    "replSetGetStatus", admin("replSetGetStatus", STATELESS))
+            .with(LOCALHOST_SETUP);
+    public static final CommandSpec<Fields> REPL_SET_INITIATE = CommandSpec.of(
+                    "replSetInitiate", admin("replSetConfigure", CONTROL))
+            .with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> REPL_SET_MAINTENANCE =
             CommandSpec.of("replSetMaintenance", admin("replSetStateChange", STATELESS));
-    public static final CommandSpec<Fields> REPL_SET_RECONFIG =
-            CommandSpec.of("replSetReconfig", admin("replSetConfigure", CONTROL));
+    public static final CommandSpec<Fields> REPL_SET_RECONFIG = CommandSpec.of(
+                    "replSetReconfig", admin("replSetConfigure", CONTROL))
+            .with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> REPL_SET_RESIZE_OPLOG =
             CommandSpec.of("replSetResizeOplog", admin("replSetResizeOplog", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_STEP_DOWN =

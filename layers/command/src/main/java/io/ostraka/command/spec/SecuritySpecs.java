@@ -6,6 +6,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
+import static io.ostraka.command.dispatch.CommandTrait.LOCALHOST_SETUP;
 
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
@@ -23,7 +24,8 @@ public final class SecuritySpecs {
             CommandSpec.of("invalidateUserCache", admin("invalidateUserCache", CONTROL));
     public static final CommandSpec<Fields> LOG_APPLICATION_MESSAGE =
             CommandSpec.of("logApplicationMessage", admin("applicationMessage", CONTROL));
-    public static final CommandSpec<Fields> CREATE_USER = CommandSpec.of("createUser", database("createUser", WRITE));
+    public static final CommandSpec<Fields> CREATE_USER =
+            CommandSpec.of("createUser", database("createUser", WRITE)).with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> UPDATE_USER =
             CommandSpec.of("updateUser", database("changePassword", WRITE));
     public static final CommandSpec<Fields> DROP_USER = CommandSpec.of("dropUser", database("dropUser", WRITE));
@@ -33,7 +35,8 @@ public final class SecuritySpecs {
             CommandSpec.of("grantRolesToUser", database("grantRole", WRITE));
     public static final CommandSpec<Fields> REVOKE_ROLES_FROM_USER =
             CommandSpec.of("revokeRolesFromUser", database("revokeRole", WRITE));
-    public static final CommandSpec<Fields> CREATE_ROLE = CommandSpec.of("createRole", database("createRole", WRITE));
+    public static final CommandSpec<Fields> CREATE_ROLE =
+            CommandSpec.of("createRole", database("createRole", WRITE)).with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> UPDATE_ROLE = CommandSpec.of("updateRole", database("grantRole", WRITE));
     public static final CommandSpec<Fields> DROP_ROLE = CommandSpec.of("dropRole", database("dropRole", WRITE));
     public static final CommandSpec<Fields> DROP_ALL_ROLES_FROM_DATABASE =

@@ -2,6 +2,7 @@ package io.ostraka.command.spec;
 
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.CONTROL;
 import static io.ostraka.command.dispatch.CommandRequirements.cluster;
+import static io.ostraka.command.dispatch.CommandTrait.ENDS_TRANSACTION;
 
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -12,11 +13,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SessionSpecs {
     public static final CommandSpec<Fields> ABORT_TRANSACTION = CommandSpec.of(
-            "abortTransaction",
-            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL));
+                    "abortTransaction",
+                    new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL))
+            .with(ENDS_TRANSACTION);
     public static final CommandSpec<Fields> COMMIT_TRANSACTION = CommandSpec.of(
-            "commitTransaction",
-            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL));
+                    "commitTransaction",
+                    new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL))
+            .with(ENDS_TRANSACTION);
     public static final CommandSpec<Fields> END_SESSIONS = CommandSpec.of(
             "endSessions",
             new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, false, false, CONTROL));

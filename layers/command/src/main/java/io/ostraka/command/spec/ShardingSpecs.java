@@ -7,6 +7,10 @@ import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
+import static io.ostraka.command.dispatch.CommandTrait.AUDITED;
+import static io.ostraka.command.dispatch.CommandTrait.CROSS_DATABASE_WRITE;
+import static io.ostraka.command.dispatch.CommandTrait.LOCALHOST_SETUP;
+import static io.ostraka.command.dispatch.CommandTrait.NAMES_NAMESPACE;
 
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandRequirements.Scope;
@@ -28,7 +32,7 @@ public final class ShardingSpecs {
             admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
             "abortunshardcollection");
     public static final CommandSpec<Fields> ADD_SHARD =
-            CommandSpec.of("addShard", admin("addShard", WRITE), "addshard");
+            CommandSpec.of("addShard", admin("addShard", WRITE), "addshard").with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> ADD_SHARD_TO_ZONE =
             CommandSpec.of("addShardToZone", admin("enableSharding", WRITE), "addshardtozone");
     public static final CommandSpec<Fields> ANALYZE_SHARD_KEY =
@@ -37,18 +41,20 @@ public final class ShardingSpecs {
             "balancerCollectionStatus",
             admin("enableSharding", READ).on(Scope.NAMED_COLLECTION),
             "balancercollectionstatus");
-    public static final CommandSpec<Fields> BALANCER_START =
-            CommandSpec.of("balancerStart", admin("update", CONTROL), "balancerstart");
+    public static final CommandSpec<Fields> BALANCER_START = CommandSpec.of(
+                    "balancerStart", admin("update", CONTROL), "balancerstart")
+            .with(AUDITED);
     public static final CommandSpec<Fields> BALANCER_STATUS =
             CommandSpec.of("balancerStatus", admin("find", READ), "balancerstatus");
-    public static final CommandSpec<Fields> BALANCER_STOP =
-            CommandSpec.of("balancerStop", admin("update", CONTROL), "balancerstop");
+    public static final CommandSpec<Fields> BALANCER_STOP = CommandSpec.of(
+                    "balancerStop", admin("update", CONTROL), "balancerstop")
+            .with(AUDITED);
     public static final CommandSpec<Fields> CHECK_METADATA_CONSISTENCY =
             CommandSpec.of("checkMetadataConsistency", database("checkMetadataConsistency", READ));
     public static final CommandSpec<Fields> CHECK_SHARDING_INDEX =
             CommandSpec.of("checkShardingIndex", admin("find", READ).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> CLEANUP_ORPHANED =
-            CommandSpec.of("cleanupOrphaned", admin("cleanupOrphaned", WRITE));
+            CommandSpec.of("cleanupOrphaned", admin("cleanupOrphaned", WRITE)).with(NAMES_NAMESPACE);
     public static final CommandSpec<Fields> CLEANUP_RESHARD_COLLECTION = CommandSpec.of(
             "cleanupReshardCollection",
             admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
@@ -69,8 +75,9 @@ public final class ShardingSpecs {
             "configureQueryAnalyzer", admin("configureQueryAnalyzer", WRITE).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> ENABLE_SHARDING =
             CommandSpec.of("enableSharding", admin("enableSharding", WRITE).on(Scope.NAMED_DATABASE), "enablesharding");
-    public static final CommandSpec<Fields> FLUSH_ROUTER_CONFIG =
-            CommandSpec.of("flushRouterConfig", admin("flushRouterConfig", CONTROL), "flushrouterconfig");
+    public static final CommandSpec<Fields> FLUSH_ROUTER_CONFIG = CommandSpec.of(
+                    "flushRouterConfig", admin("flushRouterConfig", CONTROL), "flushrouterconfig")
+            .with(NAMES_NAMESPACE);
     public static final CommandSpec<Fields> GET_DATABASE_VERSION = CommandSpec.of(
             "getDatabaseVersion", admin("getDatabaseVersion", READ).on(Scope.NAMED_DATABASE));
     public static final CommandSpec<Fields> GET_SHARD_MAP =
@@ -91,16 +98,18 @@ public final class ShardingSpecs {
     public static final CommandSpec<Fields> MOVE_CHUNK =
             CommandSpec.of("moveChunk", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "movechunk");
     public static final CommandSpec<Fields> MOVE_COLLECTION = CommandSpec.of(
-            "moveCollection", admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION), "movecollection");
+                    "moveCollection", admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION), "movecollection")
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> MOVE_PRIMARY =
             CommandSpec.of("movePrimary", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE), "moveprimary");
     public static final CommandSpec<Fields> MOVE_RANGE =
             CommandSpec.of("moveRange", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "moverange");
     public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
     public static final CommandSpec<Fields> REFINE_COLLECTION_SHARD_KEY = CommandSpec.of(
-            "refineCollectionShardKey",
-            admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),
-            "refinecollectionshardkey");
+                    "refineCollectionShardKey",
+                    admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),
+                    "refinecollectionshardkey")
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> REJOIN_CLUSTER =
             CommandSpec.of("rejoinCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
     public static final CommandSpec<Fields> REMOVE_SHARD =
@@ -110,15 +119,21 @@ public final class ShardingSpecs {
     public static final CommandSpec<Fields> FINALIZE_RESHARD_COLLECTION = CommandSpec.of(
             "finalizeReshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> REVERT_RESHARD_COLLECTION = CommandSpec.of(
-            "revertReshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION));
+                    "revertReshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION))
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> RESHARD_COLLECTION = CommandSpec.of(
-            "reshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "reshardcollection");
+                    "reshardCollection",
+                    admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+                    "reshardcollection")
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> SET_ALLOW_MIGRATIONS = CommandSpec.of(
             "setAllowMigrations", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "setallowmigrations");
-    public static final CommandSpec<Fields> SET_SHARD_KEY =
-            CommandSpec.of("setShardKey", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "setshardkey");
+    public static final CommandSpec<Fields> SET_SHARD_KEY = CommandSpec.of(
+                    "setShardKey", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "setshardkey")
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> SHARD_COLLECTION = CommandSpec.of(
-            "shardCollection", admin("enableSharding", WRITE).on(Scope.NAMED_COLLECTION), "shardcollection");
+                    "shardCollection", admin("enableSharding", WRITE).on(Scope.NAMED_COLLECTION), "shardcollection")
+            .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> SHARD_DRAINING_STATUS =
             CommandSpec.of("shardDrainingStatus", admin("removeShard", READ), "sharddrainingstatus");
     public static final CommandSpec<Fields> SHARDING_STATE =
@@ -140,11 +155,16 @@ public final class ShardingSpecs {
             admin("transitionToDedicatedConfigServer", WRITE),
             "transitiontodedicatedconfigserver");
     public static final CommandSpec<Fields> UNSHARD_COLLECTION = CommandSpec.of(
-            "unshardCollection", admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "unshardcollection");
-    public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION =
-            CommandSpec.of("untrackUnshardedCollection", admin("internal", WRITE), "untrackunshardedcollection");
-    public static final CommandSpec<Fields> UPDATE_ZONE_KEY_RANGE =
-            CommandSpec.of("updateZoneKeyRange", admin("enableSharding", WRITE), "updatezonekeyrange");
+                    "unshardCollection",
+                    admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+                    "unshardcollection")
+            .with(CROSS_DATABASE_WRITE);
+    public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION = CommandSpec.of(
+                    "untrackUnshardedCollection", admin("internal", WRITE), "untrackunshardedcollection")
+            .with(NAMES_NAMESPACE);
+    public static final CommandSpec<Fields> UPDATE_ZONE_KEY_RANGE = CommandSpec.of(
+                    "updateZoneKeyRange", admin("enableSharding", WRITE), "updatezonekeyrange")
+            .with(NAMES_NAMESPACE);
 
     private ShardingSpecs() {}
 }

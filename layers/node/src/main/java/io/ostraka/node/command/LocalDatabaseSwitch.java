@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -49,6 +50,11 @@ record LocalDatabaseSwitch(
     @Override
     public CommandRequirements needs() {
         return replicated.needs();
+    }
+
+    @Override
+    public boolean is(CommandTrait trait) {
+        return replicated.is(trait);
     }
 
     @Override

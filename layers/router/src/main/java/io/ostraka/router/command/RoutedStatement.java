@@ -2,6 +2,7 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -12,28 +13,10 @@ import io.ostraka.router.transaction.RoutedTransaction;
 import io.ostraka.router.transaction.RoutedTransactions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonNumber;
 
 /** Runs a command as a statement of a transaction. An error aborts all participants; a reply carries the recovery token. */
 public final class RoutedStatement<R> implements CommandDecorator<R> {
-    private static final Set<String> ALLOWED = Set.of(
-            "aggregate",
-            "bulkWrite",
-            "create",
-            "createIndexes",
-            "delete",
-            "distinct",
-            "find",
-            "findAndModify",
-            "getMore",
-            "insert",
-            "killCursors",
-            "update");
-
-    /** {@code bulkWrite} and its result cursor belong to the admin database. */
-    private static final Set<String> ON_ADMIN = Set.of("bulkWrite", "getMore", "killCursors");
-
     private static final int SNAPSHOT_ATTEMPTS = 10;
 
     private final RoutedTransactions transactions;
@@ -52,7 +35,7 @@ public final class RoutedStatement<R> implements CommandDecorator<R> {
     }
 
     private static <R> Command<R> wrap(RoutedTransactions transactions, Command<R> command) {
-        return ALLOWED.contains(command.name()) ? new RoutedStatement<>(transactions, command) : command;
+        return command.is(CommandTrait.TRANSACTION_STATEMENT) ? new RoutedStatement<>(transactions, command) : command;
     }
 
     @Override
@@ -70,7 +53,7 @@ public final class RoutedStatement<R> implements CommandDecorator<R> {
         if (!operation.isInTransaction()) {
             return inner.run(request, operation);
         }
-        if (!ON_ADMIN.contains(name())) {
+        if (!is(CommandTrait.STATEMENT_ON_ADMIN)) {
             ConfigPassage.rejectInTransaction(operation);
         }
         if (operation.options().writeConcern().isPresent()) {

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -18,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -30,8 +30,6 @@ import org.jspecify.annotations.NullMarked;
 /** Chooses the cluster times at which several shards read together. Thread-safe. */
 @NullMarked
 public final class ReadTimes {
-    private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct");
-
     private static final RawDocument PING = new RawBuilder().put("ping", 1).build();
     private static final long PING_TIMEOUT_MILLIS = 2_000;
 
@@ -111,7 +109,7 @@ public final class ReadTimes {
     /** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
     List<ShardRequest> forCausalRead(List<ShardRequest> requests, Operation operation) {
         if (requests.size() < 2
-                || !READS.contains(operation.command())
+                || !CrudSpecs.isQuery(operation.command())
                 || !requests.getFirst().read()
                 || requests.getFirst().command().find("shardVersion") == null
                 || RouterTimestamp.SNAPSHOT.isIn(requests.getFirst().command())) {

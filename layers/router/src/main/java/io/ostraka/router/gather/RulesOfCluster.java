@@ -4,6 +4,7 @@ import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.command.sampling.AnalyzerSettings;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -102,7 +103,7 @@ public final class RulesOfCluster implements QueryRules {
     public ClusterRules confirm(Operation operation) {
         ClusterRules rules = read(operation);
         if (operation.client().ofCluster() && rules.parameters().writesBlocked()) {
-            WriteBlock.awaitAdmitted(operations, operation);
+            WriteBlock.awaitAdmitted(operations, CrudSpecs::isDocumentWrite, operation);
         }
         return rules;
     }

@@ -1,5 +1,6 @@
 package io.ostraka.router.transaction;
 
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -9,7 +10,6 @@ import io.ostraka.core.placement.PlacementVersion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,8 +19,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class WrittenCollections {
-    private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "findandmodify");
-
     private record Target(String namespace, Generation generation) {}
 
     private final Map<String, Generation> generations = new HashMap<>();
@@ -49,7 +47,7 @@ final class WrittenCollections {
 
     private static Optional<Target> target(String database, RawDocument command) {
         RawCursor first = command.cursor();
-        if (first.next() && WRITES.contains(first.name()) && first.value() instanceof BsonString collection) {
+        if (first.next() && CrudSpecs.isDocumentWrite(first.name()) && first.value() instanceof BsonString collection) {
             return Optional.ofNullable(command.find("shardVersion"))
                     .map(version -> new Target(
                             database + "." + collection.getValue(),

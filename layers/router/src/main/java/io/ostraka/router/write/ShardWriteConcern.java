@@ -1,6 +1,7 @@
 package io.ostraka.router.write;
 
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -31,14 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record ShardWriteConcern(ClusterServices services) implements WriteConcernGate.Replication {
-    /** These commands send the concern with each write, so they wait for no other shard. */
-    private static final Set<String> FORWARDING = Set.of("bulkWrite", "delete", "findAndModify", "insert", "update");
-
     private static final Set<String> ON_ALL_SHARDS = Set.of("appendOplogNote", "setFeatureCompatibilityVersion");
 
     @Override
     public Supplier<Optional<BsonDocument>> prepare(Command<?> command, RawDocument concern, Operation operation) {
-        if (FORWARDING.contains(command.name())) {
+        // These send the concern with each write, so they wait for no other shard.
+        if (command.is(CommandTrait.DOCUMENT_WRITE)) {
             // A write that matched nothing may depend on an earlier write that has not replicated.
             return () -> operation.hasProposed() && !operation.writes().dependsOnOtherShards()
                     ? Optional.empty()

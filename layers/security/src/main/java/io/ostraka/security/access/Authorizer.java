@@ -3,6 +3,7 @@ package io.ostraka.security.access;
 import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.core.bson.RawDocument;
@@ -22,8 +23,6 @@ import org.jspecify.annotations.NullMarked;
 /** Checks a command against its declared privilege, or against a rule if its arguments decide. Thread-safe. */
 @NullMarked
 public final class Authorizer {
-    private static final Set<String> EXPLAINABLE =
-            Set.of("aggregate", "bulkWrite", "count", "delete", "distinct", "find", "findAndModify", "update");
     private static final Set<String> SESSION_LISTS = Set.of("endSessions", "killSessions", "refreshSessions");
     private static final Resource SHARDS = Resource.ofCollection("config", "shards");
 
@@ -136,7 +135,7 @@ public final class Authorizer {
         Fields explained = ExplainRequest.parse(fields).fields();
         Command<?> command =
                 host.table().get().get(String.valueOf(explained.body().firstName()));
-        if (!EXPLAINABLE.contains(command.name())) {
+        if (!command.is(CommandTrait.EXPLAINABLE)) {
             throw ErrorCode.ILLEGAL_OPERATION.because("Cannot explain the command %s", command.name());
         }
         if (explained.body().get("$db") instanceof BsonString other

@@ -2,6 +2,7 @@ package io.ostraka.security.audit;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.Secrets;
 import io.ostraka.core.bson.RawCursor;
@@ -42,8 +43,6 @@ public final class AuditLog {
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
     private static final int MAX_ARGUMENTS = 24;
     private static final int MAX_TARGET_LENGTH = 255;
-    private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
-
     /** The privileges of commands that reconfigure or disrupt a server without being writes. */
     private static final Set<String> CONTROL_ACTIONS = Set.of(
             "applicationMessage",
@@ -62,21 +61,6 @@ public final class AuditLog {
             "setParameter",
             "shutdown",
             "unlock");
-
-    /** Such commands that share their privilege with others. */
-    private static final Set<String> CONTROLS =
-            Set.of("balancerStart", "balancerStop", "planCacheClearFilters", "planCacheSetFilter");
-
-    /** Commands that take a full namespace, although their privilege is not declared on it. */
-    private static final Set<String> NAMESPACE_COMMANDS = Set.of(
-            "chunkMap",
-            "cleanupOrphaned",
-            "flushRouterConfig",
-            "keyHeatMap",
-            "renameCollection",
-            "shardKeyReport",
-            "untrackUnshardedCollection",
-            "updateZoneKeyRange");
 
     /** Event types that MongoDB does not name after the command. */
     private static final Map<String, String> TYPES = Map.of(
@@ -110,11 +94,11 @@ public final class AuditLog {
             return false;
         }
         // A router learns no effects from a write that times out, so writes to the users' database count as attempts.
-        return DATA_WRITES.contains(command.name())
+        return command.is(CommandTrait.DOCUMENT_WRITE)
                 ? fields.database().equals("admin") && (!command.name().equals("bulkWrite") || namesAdmin(fields))
                 : command.needs().kind() == CommandRequirements.Kind.WRITE
                         || CONTROL_ACTIONS.contains(command.needs().action())
-                        || CONTROLS.contains(command.name());
+                        || command.is(CommandTrait.AUDITED);
     }
 
     private static boolean namesAdmin(Fields bulkWrite) {
@@ -143,7 +127,7 @@ public final class AuditLog {
     public void command(Command<?> command, Fields fields, Client client, int result) {
         String name = command.name();
         BsonDocument details = describe(command, fields);
-        if (!DATA_WRITES.contains(name) && !name.equals("applyOps")) {
+        if (!command.is(CommandTrait.DOCUMENT_WRITE) && !name.equals("applyOps")) {
             addArguments(details, Secrets.redact(name, fields.body()), result == 0);
         }
         record(TYPES.getOrDefault(name, name), client, details, result);
@@ -199,7 +183,7 @@ public final class AuditLog {
         }
         boolean qualified = command.needs().scope() == CommandRequirements.Scope.NAMED_COLLECTION
                 || command.needs().scope() == CommandRequirements.Scope.NAMED_DATABASE
-                || NAMESPACE_COMMANDS.contains(command.name());
+                || command.is(CommandTrait.NAMES_NAMESPACE);
         if (qualified) {
             return target.get();
         }

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.transaction.GlobalIndexRequests.ExpireRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -59,8 +60,6 @@ public final class ShardGuard implements PlacementGuard {
             BooleanSupplier isPrimary,
             BooleanSupplier allMembersRecordDepartures,
             Consumer<Operation> requestNoop) {}
-
-    private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
     /** The next TTL pass deletes what is left after this time. */
     private static final long EXPIRE_MILLIS = 60_000;
@@ -279,7 +278,7 @@ public final class ShardGuard implements PlacementGuard {
 
     @Override
     public void waits(Operation operation, Namespace namespace) {
-        parts().counters().waits(namespace, WRITES.contains(operation.command()));
+        parts().counters().waits(namespace, CrudSpecs.isDocumentWrite(operation.command()));
     }
 
     private void checkVersion(Operation operation, Namespace namespace, PlacementVersion received) {

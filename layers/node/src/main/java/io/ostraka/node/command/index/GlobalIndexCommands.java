@@ -3,6 +3,7 @@ package io.ostraka.node.command.index;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.transaction.GlobalIndexRequests.BarrierRequest;
 import io.ostraka.command.transaction.GlobalIndexRequests.Checksum;
 import io.ostraka.command.transaction.GlobalIndexRequests.ChecksumRequest;
@@ -50,12 +51,14 @@ public final class GlobalIndexCommands {
         return List.of(
                 CommandSpec.internal(
                                 WriteEntriesRequest.NAME, CommandRequirements.Kind.WRITE, WriteEntriesRequest::parse)
+                        .with(CommandTrait.TRANSACTION_STATEMENT)
                         .handle((request, operation) -> new BsonDocument(
                                 WriteEntriesRequest.DUPLICATES,
                                 new BsonArray(writer(operation).write(request).stream()
                                         .map(BsonInt32::new)
                                         .toList()))),
                 CommandSpec.internal(ScanRequest.NAME, CommandRequirements.Kind.WRITE, ScanRequest::parse)
+                        .with(CommandTrait.TRANSACTION_STATEMENT)
                         .handle((request, operation) ->
                                 writer(operation).scan(request).toBson()),
                 CommandSpec.internal(BarrierRequest.NAME, CommandRequirements.Kind.WRITE, BarrierRequest::parse)

@@ -2,8 +2,7 @@ package io.ostraka.node.command.transaction;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
-import io.ostraka.command.transaction.GlobalIndexRequests.ScanRequest;
-import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
@@ -16,28 +15,10 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.write.WriteParts;
 import java.util.List;
-import java.util.Set;
 import org.bson.BsonString;
 
 /** Runs a command within a transaction, under its session's lock. An error aborts the transaction. */
 public final class Transactional<R> implements CommandDecorator<R> {
-    /** The commands allowed in transactions. */
-    private static final Set<String> ALLOWED = Set.of(
-            WriteEntriesRequest.NAME,
-            ScanRequest.NAME,
-            "aggregate",
-            "bulkWrite",
-            "create",
-            "createIndexes",
-            "delete",
-            "distinct",
-            "find",
-            "findAndModify",
-            "getMore",
-            "insert",
-            "killCursors",
-            "update");
-
     public record Parts(WriteParts writes, Transactions transactions, ReplicaSet set, SnapshotOpener snapshots) {}
 
     private final Parts parts;
@@ -58,7 +39,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
     }
 
     private static <R> Command<R> wrap(Parts parts, Command<R> command) {
-        return ALLOWED.contains(command.name()) ? new Transactional<>(parts, command) : command;
+        return command.is(CommandTrait.TRANSACTION_STATEMENT) ? new Transactional<>(parts, command) : command;
     }
 
     @Override
