@@ -14,6 +14,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.sharding.lock.LockTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -41,13 +42,16 @@ public final class ClusterCatalog {
     public static final String COLLECTIONS = "collections";
     public static final String CHUNKS = "chunks";
     public static final String SETTINGS = "settings";
+    public static final String COORDINATORS = "coordinators";
 
     private final CatalogStore store;
     private final Changelog changelog;
     private final Clock clock;
     private final Ids ids;
     private final PlacementHistory history;
-    private final NamespaceLocks locks = new NamespaceLocks();
+    private final NamespaceLocks mutexes = new NamespaceLocks();
+    private final LockTable locks;
+    private final GlobalIndexLocks indexLocks;
 
     /** Shared from choosing the shard of a new database until that choice is stored. */
     private final ReentrantReadWriteLock databaseCreation = new ReentrantReadWriteLock();
@@ -60,6 +64,8 @@ public final class ClusterCatalog {
         this.clock = clock;
         this.ids = ids;
         this.history = new PlacementHistory(store, ids);
+        locks = new LockTable(clock);
+        indexLocks = new GlobalIndexLocks(locks);
     }
 
     /** Returns the catalog of a past time, for reading. */
@@ -70,6 +76,15 @@ public final class ClusterCatalog {
     /** Since when what is where. */
     public PlacementHistory history() {
         return history;
+    }
+
+    /** The locks that operations hold across their writes to the catalog. */
+    public LockTable locks() {
+        return locks;
+    }
+
+    GlobalIndexLocks indexLocks() {
+        return indexLocks;
     }
 
     CatalogStore store() {
@@ -84,13 +99,13 @@ public final class ClusterCatalog {
         return ids;
     }
 
-    /** Runs under the catalog lock of one collection: nobody else changes its placement meanwhile. */
+    /** Runs one read and write of a collection's documents under its mutex. */
     <T> T locked(Namespace namespace, Supplier<T> body) {
-        return locks.with(namespace.toString(), body);
+        return mutexes.with(namespace.toString(), body);
     }
 
     <T> T lockedAll(Collection<Namespace> namespaces, Supplier<T> body) {
-        return locks.withAll(namespaces.stream().map(Namespace::toString).toList(), body);
+        return mutexes.withAll(namespaces.stream().map(Namespace::toString).toList(), body);
     }
 
     /** All shards, by name. */
@@ -343,7 +358,7 @@ public final class ClusterCatalog {
 
     /** Runs under the lock of a database. */
     <T> T lockedDatabase(String name, Supplier<T> body) {
-        return locks.with(name.toLowerCase(Locale.ROOT), body);
+        return mutexes.with(name.toLowerCase(Locale.ROOT), body);
     }
 
     /** Runs something while none of these databases is made or dropped by others. */
@@ -361,7 +376,7 @@ public final class ClusterCatalog {
             body.run();
             return;
         }
-        Void unused = locks.with(names.getFirst(), () -> {
+        Void unused = mutexes.with(names.getFirst(), () -> {
             lockedInOrder(names.subList(1, names.size()), body);
             return null;
         });

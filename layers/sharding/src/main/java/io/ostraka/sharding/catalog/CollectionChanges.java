@@ -22,10 +22,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 
-/** Changes of whole collections and databases in the catalog. Each is one commit, and harmless when asked for twice. */
+/** Changes of whole collections and databases in the catalog. Each is one idempotent commit, under the locks of its operation. */
 public final class CollectionChanges {
-    /** The type of coordinators that give a database another primary. */
-    public static final String MOVE_PRIMARY = "movePrimary";
 
     private final ClusterCatalog catalog;
 
@@ -64,28 +62,26 @@ public final class CollectionChanges {
             changes.add(catalog.changelog().change("shardCollection.end", namespace.toString(), details));
             catalog.store().commit(changes);
             catalog.remember(placement);
+            catalog.indexLocks().update(namespace, row.globalIndexes());
             return null;
         });
     }
 
-    /**
-     * Forgets a collection; nothing if it is not tracked or is another by now.
-     *
-     * @throws io.ostraka.core.error.CommandException 338 until all shards have a copy that has become it
-     */
+    /** Forgets a collection; nothing if it is not tracked or is another by now. */
     public void drop(Namespace namespace, UUID uuid) {
         catalog.locked(namespace, () -> {
             Optional<CollectionPlacement> existing = catalog.load(namespace);
             if (existing.isEmpty() || !existing.get().row().uuid().equals(uuid)) {
                 return null;
             }
-            Reshardings.refuseUntilPlaced(catalog.store(), stored(namespace));
+
             List<CatalogStore.Change> changes = forgetting(namespace);
             changes.add(
                     new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString())));
             changes.add(catalog.history().dropped(existing.get().row()));
             changes.add(catalog.changelog().change("dropCollection", namespace.toString(), new BsonDocument()));
             catalog.store().commit(changes);
+            catalog.indexLocks().update(namespace, List.of());
             catalog.forget(namespace);
             return null;
         });
@@ -185,8 +181,7 @@ public final class CollectionChanges {
      *
      * @param replaced the one that has the name now and goes in the same moment
      * @param reservedOn the shard that keeps the new name free, which must still be the primary shard
-     * @throws io.ostraka.core.error.CommandException 26 if it is gone; 48 if another one of the new name is tracked; 338 until all
-     *     shards have a copy that has become one of them
+     * @throws io.ostraka.core.error.CommandException 26 if it is gone; 48 if another one of the new name is tracked
      */
     public void rename(Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced, Optional<ShardId> reservedOn) {
         catalog.lockedAll(List.of(from, to), () -> renameLocked(from, to, uuid, replaced, reservedOn));
@@ -263,16 +258,13 @@ public final class CollectionChanges {
                     to.database());
         }
         CollectionRow now = stored(from);
-        Reshardings.refuseUntilPlaced(catalog.store(), now);
-        StoredGlobalIndex.checkSettled(now.document());
+
         if ((!now.globalIndexes().isEmpty() || ColocationGroup.of(catalog, from).isPresent())
                 && !from.database().equals(to.database())) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cannot rename '%s' to another database, because it is colocated or has global indexes", from);
         }
-        if (target.isPresent()) {
-            Reshardings.refuseUntilPlaced(catalog.store(), stored(to));
-        }
+
         CollectionRow row = now.renamed(
                 to,
                 new Generation(catalog.ids().objectId(), catalog.store().tick()),
@@ -292,6 +284,7 @@ public final class CollectionChanges {
         catalog.store().commit(changes);
         catalog.forget(from);
         catalog.forget(to);
+        catalog.indexLocks().update(to, row.globalIndexes());
         return null;
     }
 
@@ -314,8 +307,7 @@ public final class CollectionChanges {
     }
 
     /**
-     * Gives a database another primary and forgets collections that were tracked only to be moved there, at once. One that is
-     * being moved by somebody else stays tracked.
+     * Gives a database another primary and forgets collections that were tracked only to be moved there, at once.
      *
      * @param moved collections whose one chunk is on the new primary, by name and UUID: another one may have the name by now
      */
@@ -334,9 +326,6 @@ public final class CollectionChanges {
                     .filter(placement -> placement.row().uuid().equals(uuid)
                             && placement.row().isUnsplittable()
                             && isOn(placement, to))
-                    .filter(_ -> catalog.collection(namespace)
-                            .filter(found -> !Reshardings.isTakingPlace(catalog.store(), found))
-                            .isPresent())
                     .ifPresent(placement -> changes.addAll(forgotten(placement))));
             changes.add(catalog.changelog()
                     .change(
@@ -353,9 +342,6 @@ public final class CollectionChanges {
 
     /**
      * Forgets a collection that was tracked only to be elsewhere; nothing if it is another by now, or not all on its primary shard.
-     *
-     * @throws io.ostraka.core.error.CommandException 338 while it is moved as a whole; 117 while its database is, which would leave
-     *     it behind
      */
     public void untrack(Namespace namespace, UUID uuid, ShardId primary) {
         catalog.locked(namespace, () -> {
@@ -364,13 +350,6 @@ public final class CollectionChanges {
                             found.row().uuid().equals(uuid) && found.row().isUnsplittable() && isOn(found, primary));
             if (existing.isEmpty()) {
                 return null;
-            }
-            Reshardings.refuseDuring(catalog.store(), stored(namespace));
-            BsonDocument move = new BsonDocument("type", new BsonString(MOVE_PRIMARY))
-                    .append("ns", new BsonString(namespace.database()));
-            if (catalog.store().get(ShapeChanges.COORDINATORS, move).isPresent()) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "movePrimary is in progress for database '%s'. Retry when it finishes.", namespace.database());
             }
             if (!isPrimary(primary, namespace)) {
                 return null; // Routers would look for an untracked collection on the new primary shard.
@@ -430,8 +409,7 @@ public final class CollectionChanges {
                         "Cannot refine the shard key of '%s' to %s: it changed to %s during the operation",
                         namespace, key, now.key());
             }
-            Reshardings.refuseDuring(catalog.store(), now);
-            StoredGlobalIndex.checkSettled(now.document());
+            StoredGlobalIndex.checkNotEntries(namespace);
             CollectionRow row = now.refined(key, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
@@ -463,7 +441,7 @@ public final class CollectionChanges {
      * Gives a collection that is wholly on one shard another form: one chunk there, with new versions. Zone ranges stay.
      *
      * @return false, and nothing is changed, if some chunk is elsewhere
-     * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now; 338 while a copy of it is made
+     * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now
      */
     public boolean makeWhole(
             Namespace namespace, UUID uuid, CollectionRow.Form form, Generation generation, ShardId shard) {
@@ -477,8 +455,7 @@ public final class CollectionChanges {
                 return false;
             }
             CollectionRow now = stored(namespace);
-            Reshardings.refuseDuring(catalog.store(), now);
-            StoredGlobalIndex.checkSettled(now.document());
+
             ColocationGroup.reject(catalog, namespace, "unshard");
             CollectionRow row = now.inForm(form, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
@@ -505,6 +482,7 @@ public final class CollectionChanges {
                                     .append("shard", new BsonString(shard.name()))));
             catalog.store().commit(changes);
             catalog.forget(namespace);
+            catalog.indexLocks().update(namespace, row.globalIndexes());
             return true;
         });
     }

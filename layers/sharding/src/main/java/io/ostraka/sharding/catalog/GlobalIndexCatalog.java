@@ -1,8 +1,10 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,9 +21,26 @@ public final class GlobalIndexCatalog {
         this.catalog = catalog;
     }
 
+    /** Takes the locks of the builds and drops that the previous primary left unfinished. */
+    public void restoreLocks() {
+        catalog.collections(Optional.empty())
+                .forEach(row -> catalog.indexLocks().update(row.namespace(), row.globalIndexes()));
+    }
+
+    /** Starts a build, a change or a drop of one index, if it still exists. Waits for the lock that this needs. */
+    public void begin(
+            Namespace namespace,
+            StoredGlobalIndex index,
+            UnaryOperator<StoredGlobalIndex> change,
+            Operation operation) {
+        try (var _ = catalog.locks().acquire(LockRequest.globalIndexChange(namespace), operation)) {
+            update(namespace, index, change);
+        }
+    }
+
     /**
-     * Replaces the indexes of a collection, under its lock. If routers and shards must learn of the change, the collection gets a
-     * new generation; no migration may be running then.
+     * Replaces the indexes of a collection. If routers and shards must learn of the change, the collection gets a new generation. To
+     * start a build or a drop, the caller must hold a lock that excludes migrations.
      */
     public void update(Namespace namespace, Function<CollectionRow, List<StoredGlobalIndex>> change) {
         catalog.locked(namespace, () -> {
@@ -29,9 +48,7 @@ public final class GlobalIndexCatalog {
                     .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped", namespace));
             BsonDocument next = row.document().clone();
             List<StoredGlobalIndex> indexes = change.apply(row);
-            if (!indexes.stream().allMatch(StoredGlobalIndex::isSettled)) {
-                Reshardings.refuseDuring(catalog.store(), row);
-            }
+
             StoredGlobalIndex.putInto(next, indexes);
             boolean publishes = !StoredGlobalIndex.published(next).equals(StoredGlobalIndex.published(row.document()));
             if (publishes) {
@@ -48,6 +65,7 @@ public final class GlobalIndexCatalog {
             if (publishes) {
                 catalog.forget(namespace);
             }
+            catalog.indexLocks().update(namespace, indexes);
             return null;
         });
     }

@@ -158,7 +158,9 @@ public final class MemberStore implements CatalogStore {
                         evaluation.put(
                                 namespace(name),
                                 RawDocument.of(document),
-                                name.equals(ShapeChanges.COORDINATORS) ? MAX_COORDINATOR_BYTES : NewDocument.MAX_BYTES);
+                                name.equals(ClusterCatalog.COORDINATORS)
+                                        ? MAX_COORDINATOR_BYTES
+                                        : NewDocument.MAX_BYTES);
                     case Change.Delete(var name, var id) -> evaluation.delete(namespace(name), id);
                 }
             }

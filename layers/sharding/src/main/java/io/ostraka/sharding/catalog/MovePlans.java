@@ -3,26 +3,28 @@ package io.ostraka.sharding.catalog;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
-import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.lock.LockTable;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -41,10 +43,11 @@ import org.bson.BsonTimestamp;
 public final class MovePlans {
     public static final String PLANS = "movePlans";
 
-    private static final Namespace PLANS_LOCK = new Namespace("config", PLANS);
+    /** The reason of a migration that was aborted by a request for its locks. */
+    public static final String ABORTED_BY_DDL = "a DDL operation is running on the collection";
 
     private final ClusterCatalog catalog;
-    private final Set<ShardId> removing = ConcurrentHashMap.newKeySet();
+    private final Map<UUID, LockTable.Ticket> tickets = new ConcurrentHashMap<>();
     private final Map<UUID, String> reasons = new ConcurrentHashMap<>();
 
     public MovePlans(ClusterCatalog catalog) {
@@ -67,13 +70,11 @@ public final class MovePlans {
                         .toList());
     }
 
-    /** Runs a catalog write under the collections' locks, unless one of them has an unfinished migration. */
-    public <T> Optional<T> unlessMigrating(Collection<Namespace> namespaces, Supplier<T> write) {
-        return catalog.lockedAll(
-                namespaces,
-                () -> all().stream().anyMatch(plan -> namespaces.contains(plan.namespace()))
-                        ? Optional.empty()
-                        : Optional.of(write.get()));
+    /** Takes the locks of the migrations that the previous primary left unfinished, and returns those. */
+    public List<MovePlan> restoreLocks() {
+        List<MovePlan> unfinished = all();
+        unfinished.forEach(plan -> hold(plan, catalog.locks().inherit(locksOf(plan))));
+        return unfinished;
     }
 
     public Optional<MovePlan> get(UUID id) {
@@ -81,81 +82,122 @@ public final class MovePlans {
     }
 
     /**
-     * Makes a plan for a range that one shard owns.
+     * Waits for the locks of a migration and stores its plan. The plan holds them until {@link #finish}.
      *
-     * @return empty if the range is there already
-     * @throws io.ostraka.core.error.CommandException 118; 70 for an unknown shard; 117 if donor or recipient has a plan already, moves are switched off, or the collection's indexes or options are being changed; 2 if the range has several owners
+     * @return empty if the range is already on that shard
      */
     public Optional<MovePlan> open(
+            Namespace namespace,
+            BsonDocument min,
+            BsonDocument max,
+            ShardId to,
+            boolean waitForDelete,
+            Operation operation) {
+        return open(
+                namespace, min, max, to, waitForDelete, locks -> catalog.locks().acquire(locks, operation));
+    }
+
+    /** Stores a plan without waiting. Throws ConflictingOperationInProgress if its locks are taken. */
+    public Optional<MovePlan> open(
             Namespace namespace, BsonDocument min, BsonDocument max, ShardId to, boolean waitForDelete) {
-        return catalog.locked(
+        return open(
                 namespace,
-                () -> catalog.locked(PLANS_LOCK, () -> {
-                    checkRecipient(to);
-                    CollectionPlacement placement = catalog.require(namespace);
-                    ShardKey key = placement.row().key();
-                    List<ChunkRow> rows = placement.in(range(key, min, max));
-                    ShardId from = rows.getFirst().shard();
-                    if (rows.stream().anyMatch(row -> !row.shard().equals(from))) {
-                        throw BAD_VALUE.because("The range from %s to %s is not all on one shard", min, max);
-                    }
-                    if (from.equals(to)) {
-                        return Optional.empty();
-                    }
-                    catalog.collection(namespace).ifPresent(MovePlans::checkMayMigrate);
-                    boolean whole = Arrays.equals(
-                                    key.encodeBound(min),
-                                    rows.getFirst().range().min())
-                            && Arrays.equals(
-                                    key.encodeBound(max), rows.getLast().range().max());
-                    if (!whole && placement.row().isUnsplittable()) {
-                        throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
-                                "Cannot move a part of '%s': it is not sharded. Use moveCollection.", namespace);
-                    }
-                    ShapeChanges.refuseDuring(catalog.store(), namespace);
-                    for (MovePlan plan : all()) {
-                        if (plan.from().equals(from) || plan.to().equals(to)) {
-                            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                    "A chunk of '%s' is migrating from '%s' to '%s', and a shard can donate and receive only "
-                                            + "one at a time. Retry when the migration finishes.",
-                                    plan.namespace(), plan.from(), plan.to());
-                        }
-                    }
-                    MovePlan plan = new MovePlan(
-                            catalog.ids().uuid(),
-                            namespace,
-                            placement.row().uuid(),
-                            placement.generation(),
-                            min,
-                            max,
-                            from,
-                            to,
-                            waitForDelete,
-                            Decision.OPEN);
-                    catalog.store()
-                            .commit(List.of(
-                                    new CatalogStore.Change.Put(PLANS, plan.toBson()),
-                                    catalog.changelog().change("moveChunk.start", namespace.toString(), plan.brief())));
-                    return Optional.of(plan);
-                }));
+                min,
+                max,
+                to,
+                waitForDelete,
+                locks -> catalog.locks()
+                        .tryAcquire(locks)
+                        .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
+                                "Cannot migrate a chunk of '%s' now: another operation is using the collection or one of the shards",
+                                namespace)));
     }
 
-    /** Runs a shard's removal while no migration to it can start. One may have been requested before it started draining. */
-    public <T> T whileRemoving(ShardId shard, Supplier<T> removal) {
-        var _ = catalog.locked(PLANS_LOCK, () -> removing.add(shard));
-        try {
-            return removal.get();
-        } finally {
-            removing.remove(shard);
+    private Optional<MovePlan> open(
+            Namespace namespace,
+            BsonDocument min,
+            BsonDocument max,
+            ShardId to,
+            boolean waitForDelete,
+            Function<LockRequest, LockTable.Ticket> acquire) {
+        CollectionRow collection = catalog.require(namespace).row();
+        UUID id = catalog.ids().uuid();
+        Supplier<MovePlan> current = () -> new MovePlan(
+                id,
+                namespace,
+                collection.uuid(),
+                catalog.require(namespace).generation(),
+                min,
+                max,
+                donor(collection, min, max, to),
+                to,
+                waitForDelete,
+                Decision.OPEN);
+        while (true) {
+            MovePlan wanted = catalog.locked(namespace, current);
+            if (wanted.from().equals(to)) {
+                return Optional.empty();
+            }
+            LockTable.Ticket ticket = acquire.apply(locksOf(wanted));
+            try {
+                // The wait can end with another donor, whose lock is then needed.
+                if (catalog.locked(namespace, () -> current.get().equals(wanted) && store(wanted, ticket))) {
+                    return Optional.of(wanted);
+                }
+            } catch (RuntimeException e) {
+                ticket.close();
+                throw e;
+            }
+            ticket.close();
         }
     }
 
-    private void checkRecipient(ShardId shard) {
-        if (removing.contains(shard)) {
+    /** Validates a migration, and returns the shard that owns its range. */
+    private ShardId donor(CollectionRow collection, BsonDocument min, BsonDocument max, ShardId to) {
+        Namespace namespace = collection.namespace();
+        var _ = catalog.shard(to);
+        CollectionPlacement placement = catalog.require(namespace);
+        ShardKey key = placement.row().key();
+        if (!placement.row().uuid().equals(collection.uuid())
+                || !key.equals(collection.key())
+                || placement.row().isUnsplittable() != collection.isUnsplittable()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Cannot migrate to shard '%s' while it is being removed", shard);
+                    "'%s' was replaced or got another shard key before its migration could start. Retry the operation.",
+                    namespace);
         }
-        var _ = catalog.shard(shard);
+        KeyRange range = range(key, min, max);
+        List<ChunkRow> chunks = placement.in(range);
+        ShardId from = chunks.getFirst().shard();
+        if (chunks.stream().anyMatch(chunk -> !chunk.shard().equals(from))) {
+            throw BAD_VALUE.because("The range from %s to %s is not all on one shard", min, max);
+        }
+        if (!from.equals(to)) {
+            catalog.collection(namespace).ifPresent(MovePlans::checkEnabled);
+            if (collection.isUnsplittable() && !range.covers(chunks.getFirst().range())) {
+                throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
+                        "Cannot move a part of '%s': it is not sharded. Use moveCollection.", namespace);
+            }
+        }
+        return from;
+    }
+
+    private boolean store(MovePlan plan, LockTable.Ticket ticket) {
+        catalog.store()
+                .commit(List.of(
+                        new CatalogStore.Change.Put(PLANS, plan.toBson()),
+                        catalog.changelog()
+                                .change("moveChunk.start", plan.namespace().toString(), plan.brief())));
+        hold(plan, ticket);
+        return true;
+    }
+
+    private void hold(MovePlan plan, LockTable.Ticket ticket) {
+        tickets.put(plan.id(), ticket);
+        ticket.onAbort(() -> settle(plan.id(), ABORTED_BY_DDL));
+    }
+
+    private static LockRequest locksOf(MovePlan plan) {
+        return LockRequest.migration(plan.namespace(), plan.from(), plan.to());
     }
 
     private static KeyRange range(ShardKey key, BsonDocument min, BsonDocument max) {
@@ -299,6 +341,7 @@ public final class MovePlans {
     public void finish(UUID id, BsonDocument details) {
         Optional<MovePlan> plan = get(id);
         if (plan.isEmpty()) {
+            Optional.ofNullable(tickets.remove(id)).ifPresent(LockTable.Ticket::close);
             return;
         }
         Check.that(plan.get().decision() != Decision.OPEN, "a plan is decided before it is finished");
@@ -314,6 +357,7 @@ public final class MovePlans {
                         new CatalogStore.Change.Delete(PLANS, new BsonBinary(id)),
                         entry(plan.get(), plan.get().from(), "moveChunk.from", from),
                         entry(plan.get(), plan.get().to(), "moveChunk.to", to)));
+        Optional.ofNullable(tickets.remove(id)).ifPresent(LockTable.Ticket::close);
     }
 
     /** In the name of the shard that has done it, as long as it is in the cluster. */
@@ -330,19 +374,15 @@ public final class MovePlans {
         return get(id).orElseThrow(() -> NO_SUCH_KEY.because("Migration %s has finished or does not exist", id));
     }
 
-    /** Throws the error that names why a collection's chunks may not migrate. */
-    public static void checkMayMigrate(CollectionRow collection) {
-        Namespace namespace = collection.namespace();
-        RetainedLayout.reject(collection, "migrate chunks of");
-        if (Reshardings.isMarked(collection)) {
-            throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "Cannot migrate chunks of '%s' while it is being resharded", namespace);
-        }
-        StoredGlobalIndex.checkSettled(collection.document());
-        if (!collection.mayMove()) {
+    /** Throws if a user has disabled the migrations of a collection. */
+    public static void checkEnabled(CollectionRow collection) {
+        if (!collection
+                .document()
+                .getBoolean("allowMigrations", BsonBoolean.TRUE)
+                .getValue()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Migrations of '%s' are disabled. Enable them with sh.enableMigrations(\"%s\").",
-                    namespace, namespace);
+                    collection.namespace(), collection.namespace());
         }
     }
 }

@@ -4,10 +4,12 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_RESHARD_COLLECTION;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +23,8 @@ import org.bson.BsonObjectId;
 import org.bson.BsonString;
 
 /**
- * What the catalog holds of reshardings: in the row of the collection, {@code reshardingFields: {reshardingUUID, provenance, asked?}}.
- * While it is there no chunk of the collection moves. {@link #commit} is the moment the collection is another one; it
- * happens only while the fields are there, so a resharding that was ended never happens.
- *
- * <p>From that moment until the coordinator has ended, shards put the copy in the collection's place. Each does so when it learns
- * that the collection is tracked with the copy's UUID: until all have, it must neither be forgotten nor get another name.
+ * The catalog's record of a resharding: {@code reshardingFields: {reshardingUUID, provenance, asked?}} in the collection's document.
+ * It carries requests to commit or abort. {@link #commit} succeeds only while it exists, so an aborted resharding never commits.
  */
 public final class Reshardings {
     /** The type of their coordinators. */
@@ -54,34 +52,24 @@ public final class Reshardings {
         return row.document().containsKey(FIELDS);
     }
 
-    /** Whether some shard may still have the collection as it was before a copy was committed. Asked under its lock. */
-    static boolean isTakingPlace(CatalogStore store, CollectionRow row) {
-        BsonDocument id = new BsonDocument("type", new BsonString(TYPE))
-                .append("ns", new BsonString(row.namespace().toString()));
-        return store.get(ShapeChanges.COORDINATORS, id)
-                .map(coordinator ->
-                        coordinator.getDocument("plan").getBinary("_id").asUuid())
-                .filter(plan -> !of(row).equals(Optional.of(plan)))
-                .isPresent();
+    /** Returns the error for an operation that conflicts with a resharding, which can run for days. */
+    public CommandException rejection(ReshardPlan plan, LockRequest request) {
+        return catalog.collection(plan.namespace())
+                .flatMap(RetainedLayout::of)
+                .map(layout -> layout.rejection(plan.namespace(), "run " + request.operation() + " on"))
+                .orElseGet(() -> RESHARD_COLLECTION_IN_PROGRESS.because(
+                        "Cannot run %s on '%s' while it is being resharded or moved. Retry when that finishes.",
+                        request.operation(), plan.namespace()));
     }
 
-    /** Asked under the collection's lock. @throws io.ostraka.core.error.CommandException 338 until all shards have the copy */
-    static void refuseUntilPlaced(CatalogStore store, CollectionRow row) {
-        if (isTakingPlace(store, row)) {
-            throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "Resharding of '%s' is committing. Retry when it finishes.", row.namespace());
-        }
-    }
-
-    /** The same. @throws io.ostraka.core.error.CommandException 338 from the beginning of a copy until all shards have it */
-    static void refuseDuring(CatalogStore store, CollectionRow row) {
-        StoredGlobalIndex.checkNotEntries(row.namespace());
-        RetainedLayout.reject(row, "change");
-        if (isMarked(row)) {
-            throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is being resharded or moved. Retry when that finishes.", row.namespace());
-        }
-        refuseUntilPlaced(store, row);
+    /** Requests the abort of a resharding, unless it has not begun or has committed. */
+    public void abortIfOpen(ReshardPlan plan) {
+        var _ = catalog.locked(plan.namespace(), () -> {
+            if (asked(plan) != Ask.ABORT) {
+                ask(plan.namespace(), Set.of(plan.purpose()), Ask.ABORT);
+            }
+            return true;
+        });
     }
 
     private static boolean isMarked(CollectionRow row, ReshardPlan.Purpose purpose) {
@@ -102,7 +90,7 @@ public final class Reshardings {
     /** Returns whether an operation has ended without a commit and the shards are still dropping its copy. */
     public boolean isAborting(BsonDocument coordinatorId, ReshardPlan.Purpose purpose) {
         return catalog.store()
-                .get(ShapeChanges.COORDINATORS, coordinatorId)
+                .get(ClusterCatalog.COORDINATORS, coordinatorId)
                 .filter(stored -> !stored.getDocument("error").isEmpty()
                         && ReshardPlan.of(stored.getDocument("plan")).purpose() == purpose)
                 .isPresent();
@@ -114,7 +102,7 @@ public final class Reshardings {
     }
 
     /**
-     * Begins: no chunk of the collection begins to move from now on. Asking again changes nothing.
+     * Marks the collection. Asking again changes nothing.
      *
      * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now; 338 if another resharding has begun
      */
@@ -125,7 +113,7 @@ public final class Reshardings {
                     .filter(found -> found.uuid().equals(plan.uuid())
                             && found.generation().equals(plan.generation()))
                     .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
-                            "Collection '%s' was dropped or recreated during the operation. Retry the operation.",
+                            "Collection '%s' was dropped, or its key or global indexes changed, during the operation. Retry the operation.",
                             plan.namespace()));
             Optional<UUID> other = of(row);
             if (other.isPresent()) {
@@ -134,7 +122,7 @@ public final class Reshardings {
                 }
                 throw RESHARD_COLLECTION_IN_PROGRESS.because("'%s' is already being resharded", plan.namespace());
             }
-            ShapeChanges.refuseDuring(catalog.store(), plan.namespace());
+
             ColocationGroup.reject(catalog, plan.namespace(), "reshard or unshard");
             BsonDocument stored = row.document().clone();
             stored.put(FIELDS, fieldsOf(plan));

@@ -1,7 +1,9 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,15 +43,19 @@ public record RetainedLayout(BsonDocument key, long expiresAtMillis) {
     /** Throws ReshardCollectionInProgress if the collection has a retained layout. {@code action} is a verb phrase. */
     public static void reject(CollectionRow collection, String action) {
         of(collection).ifPresent(layout -> {
-            throw ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "Cannot %s '%s' while its resharding is reversible, until %s. Run finalizeReshardCollection or revertReshardCollection first.",
-                    action, collection.namespace(), Instant.ofEpochMilli(layout.expiresAtMillis));
+            throw layout.rejection(collection.namespace(), action);
         });
+    }
+
+    CommandException rejection(Namespace namespace, String action) {
+        return ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(
+                "Cannot %s '%s' while its resharding is reversible, until %s. Run finalizeReshardCollection or revertReshardCollection first.",
+                action, namespace, Instant.ofEpochMilli(expiresAtMillis));
     }
 
     /** Throws ZoneStillInUse if a revert would restore ranges of a zone that is about to lose its last shard. */
     public static void checkZoneUnused(CatalogStore store, String zone) {
-        for (BsonDocument coordinator : store.find(ShapeChanges.COORDINATORS, new BsonDocument())) {
+        for (BsonDocument coordinator : store.find(ClusterCatalog.COORDINATORS, new BsonDocument())) {
             if (!coordinator.getDocument("_id").getString("type").getValue().equals(Reshardings.TYPE)) {
                 continue;
             }

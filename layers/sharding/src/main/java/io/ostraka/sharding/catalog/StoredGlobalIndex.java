@@ -146,15 +146,6 @@ public record StoredGlobalIndex(BsonDocument document) {
                 .toList();
     }
 
-    /** Throws while an index is being built or dropped, which needs the collection's name, key and owners to stay the same. */
-    public static void checkSettled(BsonDocument collection) {
-        if (!allOf(collection).stream().allMatch(StoredGlobalIndex::isSettled)) {
-            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "A global index of '%s' is being built or dropped. Retry when that finishes.",
-                    collection.getString("_id").getValue());
-        }
-    }
-
     /** Rejects a client's DDL operation on a collection of entries. */
     public static void checkNotEntries(Namespace namespace) {
         if (GlobalIndex.holdsEntries(namespace)) {
@@ -198,6 +189,15 @@ public record StoredGlobalIndex(BsonDocument document) {
 
     public boolean isSettled() {
         return state() == State.READY && !has(DROP) && !has(PUBLISHING) && !has(CONVERTING);
+    }
+
+    /** Rejects a {@code collMod} of this index while it is being built, changed or dropped. */
+    public void checkModifiable() {
+        if (!isSettled()) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot modify global index %s while it is being built or dropped. Retry when that finishes.",
+                    name());
+        }
     }
 
     public StoredGlobalIndex with(String field, BsonValue value) {

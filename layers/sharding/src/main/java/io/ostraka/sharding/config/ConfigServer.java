@@ -18,6 +18,7 @@ import io.ostraka.sharding.catalog.Changelog;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
+import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
@@ -60,6 +61,7 @@ import io.ostraka.sharding.config.shards.ShardDrainer;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.ddl.DatabaseSteps;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
@@ -73,7 +75,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -140,9 +141,8 @@ public final class ConfigServer implements AutoCloseable {
         Reshardings reshardings = new Reshardings(catalog);
         CoordinatorDriver driver = new CoordinatorDriver(
                 parts.store(),
-                changes,
-                reshardings,
-                plans,
+                catalog,
+                new Steps(),
                 shards,
                 parts.clock(),
                 CoordinatorDriver.Limits.DEFAULT,
@@ -180,9 +180,20 @@ public final class ConfigServer implements AutoCloseable {
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
         balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer());
-        driver.carryOutBy(
-                new PrimaryMoves(services, moves, () -> untilClosed.task("movePrimary", Deadline.never(parts.clock()))),
-                new CollectionDdlCommands(services, untilClosed)::runDropSteps);
+    }
+
+    /** Binds late, because these steps run coordinators themselves. */
+    private final class Steps implements DatabaseSteps {
+        @Override
+        public void movePrimary(String database, ShardId from, ShardId to, boolean onlyFromThere) {
+            new PrimaryMoves(services, moves, untilClosed.task("movePrimary", Deadline.never(parts.clock())))
+                    .movePrimary(database, from, to, onlyFromThere);
+        }
+
+        @Override
+        public void dropDatabase(String database) {
+            var _ = new CollectionDdlCommands(services, untilClosed).runDropSteps(database);
+        }
     }
 
     private void execute(Runnable task) {
@@ -214,7 +225,8 @@ public final class ConfigServer implements AutoCloseable {
         ConfigServer server = new ConfigServer(parts);
         server.clusterId = clusterId(parts);
         // A failed start is retried, so it must not leave threads behind: all reads come before the first one starts.
-        List<MovePlan> migrations = server.services.plans().all();
+        List<MovePlan> migrations = server.services.plans().restoreLocks();
+        new GlobalIndexCatalog(server.services.catalog()).restoreLocks();
         server.services.driver().resume();
         server.services.moves().resume(migrations);
         server.balancer.start();
@@ -315,8 +327,7 @@ public final class ConfigServer implements AutoCloseable {
 
     /** What runs here for the cluster, for {@code $currentOp}. */
     public List<BsonDocument> running() {
-        return Stream.concat(new RunningChanges(services).rows().stream(), globalIndexes.currentOperations().stream())
-                .toList();
+        return new RunningChanges(services).rows();
     }
 
     /** What a config server's primary adds to {@code serverStatus.shardingStatistics}. */
@@ -379,10 +390,11 @@ public final class ConfigServer implements AutoCloseable {
     /** Stops; what runs stays stored for the next leader. */
     @Override
     public void close() {
+        services.driver().close();
         untilClosed.kill(INTERRUPTED_AT_SHUTDOWN.because("The config server primary stepped down"));
         balancer.close();
         services.moves().close();
-        services.driver().close();
+
         merger.close();
         splitSettings.close();
         leases.close();

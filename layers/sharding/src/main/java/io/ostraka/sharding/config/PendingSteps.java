@@ -10,13 +10,13 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.protocol.ConfirmStepRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ConfirmStepReply;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,8 +59,7 @@ final class PendingSteps implements ShardCaller {
                         ConfirmStepRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmStepRequest::parse)
                 .handle((request, _) -> {
                     store.confirm(); // A deposed primary still waits for steps that its successor has completed.
-                    return new BsonDocument(
-                            ConfirmStepRequest.PENDING, BsonBoolean.valueOf(pending.contains(request.step())));
+                    return new ConfirmStepReply(pending.contains(request.step())).toBson();
                 });
     }
 }

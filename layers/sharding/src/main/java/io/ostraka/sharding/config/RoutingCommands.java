@@ -21,7 +21,6 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
@@ -114,7 +113,7 @@ final class RoutingCommands {
             return reply.append(
                     "renaming",
                     BsonBoolean.valueOf(services.store()
-                            .get(CoordinatorDriver.COORDINATORS, rename)
+                            .get(ClusterCatalog.COORDINATORS, rename)
                             .isPresent()));
         }
         RoutingTable.Head head = table.get().head();
@@ -162,7 +161,7 @@ final class RoutingCommands {
 
     private boolean isMoved(String database) {
         return services.store()
-                .get(CoordinatorDriver.COORDINATORS, Coordinator.id(MovePrimary.TYPE, database))
+                .get(ClusterCatalog.COORDINATORS, Coordinator.id(MovePrimary.TYPE, database))
                 .isPresent();
     }
 

@@ -3,15 +3,17 @@ package io.ostraka.sharding.config;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -28,8 +30,13 @@ final class RunningChanges {
     }
 
     List<BsonDocument> rows() {
-        return services.store().find(CoordinatorDriver.COORDINATORS, new BsonDocument()).stream()
-                .map(this::row)
+        return Stream.of(
+                        services.store().find(ClusterCatalog.COORDINATORS, new BsonDocument()).stream()
+                                .map(this::row)
+                                .toList(),
+                        services.driver().describeProcedures(),
+                        services.locks().describeWaiters())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -39,13 +46,8 @@ final class RunningChanges {
         if (type.equals(ReshardCollection.TYPE)) {
             return resharding(stored);
         }
-        BsonDocument row = new BsonDocument("desc", new BsonString("ShardingDDLCoordinator"))
-                .append("op", new BsonString("command"))
-                .append("ns", id.get("ns"))
-                .append("command", new BsonDocument(type, id.get("ns")))
-                .append(
-                        "currentPhase",
-                        new BsonString(stored.getString("state").getValue().toLowerCase(Locale.ROOT)));
+        BsonDocument row =
+                Coordinator.describe(id, stored.getString("state").getValue().toLowerCase(Locale.ROOT));
         services.driver().refusal(id).ifPresent(why -> row.append("refused", new BsonString(why.getMessage())));
         return row;
     }

@@ -44,8 +44,20 @@ public record LocalCollection(
                 .append("cleaning", BsonBoolean.valueOf(cleaning));
     }
 
-    /** Reads {@link #toBson}. */
-    public static LocalCollection of(ShardId shard, BsonDocument reply) {
+    /** Returns a shard's reply that lists its collections. */
+    public static BsonDocument toReply(List<LocalCollection> collections) {
+        return new BsonDocument(
+                "collections",
+                new BsonArray(collections.stream().map(LocalCollection::toBson).toList()));
+    }
+
+    public static List<LocalCollection> parseReply(ShardId shard, BsonDocument reply) {
+        return reply.getArray("collections").stream()
+                .map(each -> of(shard, each.asDocument()))
+                .toList();
+    }
+
+    private static LocalCollection of(ShardId shard, BsonDocument reply) {
         return new LocalCollection(
                 shard,
                 Namespace.parse(reply.getString("ns").getValue()),

@@ -10,7 +10,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.write.NewDocument;
-import io.ostraka.sharding.catalog.ShapeChanges;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ChangeReply;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,18 +31,18 @@ import org.bson.BsonObjectId;
  * {@code createIndexes}, {@code dropIndexes} and {@code collMod} of a tracked collection: all its owners end alike, or as they
  * were.
  *
- * <p><b>States.</b> {@code settle}: no chunk of it is on the move, and none begins to ({@link ShapeChanges}). {@code look}:
+ * <p><b>States.</b> {@code look}:
  * what each owner has. {@code try}: each says whether it could do it. {@code change}: each does it; an index build is
  * asked for until it has ended. {@code undo}: one could not, and each gets back what it had.
  *
  * <p><b>On abort.</b> A client asks for it by dropping the collection, or the index that is being built: {@link #abort}.
  */
 public final class ChangeCollection extends LinearCoordinator<ChangeCollection.State> {
-    public static final String TYPE = ShapeChanges.TYPE;
+    public static final String TYPE = "changeCollection";
 
     enum State {
         NEW,
-        SETTLE,
+
         LOOK,
         TRY,
         CHANGE,
@@ -108,19 +110,25 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
         this.error = error;
     }
 
+    public static BsonDocument id(Namespace namespace) {
+        return Coordinator.id(TYPE, namespace.toString());
+    }
+
     /** Reads {@link #toBson}. */
     public static ChangeCollection of(BsonDocument stored) {
         return new ChangeCollection(
                 Request.of(stored.getDocument("_id").getString("ns").getValue(), stored.getDocument("request")),
-                State.valueOf(stored.getString("state").getValue()),
+                storedState(stored, State.LOOK),
                 stored.getDocument("shapes").clone(),
                 stored.getDocument("replies").clone(),
                 stored.getDocument("error"));
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(request.namespace.toString());
+    public LockRequest locks() {
+        return builds(request(), Optional.empty())
+                ? LockRequest.indexBuild(request.namespace)
+                : LockRequest.modification(request.command.getFirstKey(), request.namespace);
     }
 
     @Override
@@ -150,7 +158,7 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
     Effect effect(State in) {
         return switch (in) {
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
-            case SETTLE -> new Effect.SettleMoves("settle", request.namespace);
+
             case LOOK ->
                 new Effect.CallOwners(
                         "look",
@@ -192,12 +200,8 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
                 return change.trial().isPresent() ? State.TRY : State.CHANGE;
             }
             case CHANGE -> {
-                answers.forEach((shard, reply) -> {
-                    if (reply.getBoolean("done", BsonBoolean.TRUE).getValue()) {
-                        reply.remove("done");
-                        replies.put(shard.name(), reply);
-                    }
-                });
+                answers.forEach((shard, reply) ->
+                        ChangeReply.parse(reply).result().ifPresent(result -> replies.put(shard.name(), result)));
                 return replies.size() < shapes.size() ? State.CHANGE : State.DONE;
             }
             default -> {
@@ -238,7 +242,8 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
     }
 
     /** Validates a {@code dropIndexes} request against one shard's indexes, and returns the names that it drops. */
-    public static List<String> droppedIndexes(Request request, BsonDocument shape) {
+    public static List<String> droppedIndexes(Request request, ShapeReply reply) {
+        BsonDocument shape = reply.toBson();
         ShapeChange.Drop drop = new ShapeChange.Drop(request);
         drop.check(new BsonDocument("shard", shape));
         return drop.going(shape);

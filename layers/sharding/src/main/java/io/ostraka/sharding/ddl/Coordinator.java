@@ -1,66 +1,68 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * One change, as a state machine without clock, socket or thread. The driver delivers events one at a time, stores
- * {@link #toBson} when it has changed, and then runs the effects.
+ * One DDL operation, as a state machine without clock, socket or thread. The driver delivers events one at a time, stores
+ * {@link #toBson}, and then runs the effects.
  */
+@NullMarked
 public interface Coordinator {
-    /** Which change this is: {@code {type, ns}}. Two changes of one id are the same change, asked for twice. */
+    /** Returns {@code {type, ns}}. Only one coordinator with an ID runs at a time. */
     BsonDocument id();
 
-    /** What the change holds while it runs: namespaces, or a database as a whole. */
-    List<String> holds();
-
-    /** The shards that must stay in the cluster until the operation ends, even if the catalog places no data on them. */
-    default List<ShardId> requiredShards() {
-        return List.of();
-    }
+    /** The locks that the operation holds from before its first step until after its last. */
+    LockRequest locks();
 
     /** Called after each step, so that an operation on all shards can include those that were added since its start. */
     default void updateShards(Supplier<List<ShardId>> current) {}
 
-    /** The stored document, with {@code _id} and all that is needed to go on. */
+    /** Returns the stored document, from which a new primary can resume. */
     BsonDocument toBson();
 
-    /**
-     * Whether the present state must be stored before its effects run. Not where a next leader that finds the state before goes
-     * on rightly: while others wait for the change, each store is time they lose.
-     */
+    /** Whether the current state must be stored before its effects run. False if resuming from the previous one is correct. */
     default boolean isToBeStored() {
         return true;
     }
 
-    /** What the caller asked for; a request with the same id and another request is another change, and waits. */
+    /** The client's arguments. A request with the same ID and arguments joins the running operation. */
     BsonDocument request();
 
-    /** Takes an event. Late or repeated ones change nothing. */
+    /** Handles an event. Late and repeated events change nothing. */
     List<Effect> on(Event event);
 
-    /** Whether nothing is left to do. */
     boolean isDone();
 
-    /** A row of {@code config.reshardingOperations} that tells people of it: stored with its state, gone with it. */
+    /** The document of {@code config.reshardingOperations} that is stored and deleted with the coordinator's. */
     default Optional<BsonDocument> shown() {
         return Optional.empty();
     }
 
-    /** What a finished change replies with. @throws io.ostraka.core.error.CommandException if it was stopped by an error */
+    /** Returns the reply of a finished operation, or throws the error that ended it. */
     BsonDocument result();
 
-    /** The id of a change of a type. */
+    /** Returns the coordinator that atomically replaces this finished one. It has the same ID and inherits the locks. */
+    default Optional<Coordinator> successor() {
+        return Optional.empty();
+    }
+
     static BsonDocument id(String type, String namespace) {
         return new BsonDocument("type", new BsonString(type)).append("ns", new BsonString(namespace));
     }
 
-    /** Returns the coordinator that atomically replaces this finished one. It has the same id and inherits the locks. */
-    default Optional<Coordinator> successor() {
-        return Optional.empty();
+    /** Returns the entry of {@code $currentOp} for a coordinator. */
+    static BsonDocument describe(BsonDocument id, String phase) {
+        return new BsonDocument("desc", new BsonString("ShardingDDLCoordinator"))
+                .append("op", new BsonString("command"))
+                .append("ns", id.get("ns"))
+                .append("command", new BsonDocument(id.getString("type").getValue(), id.get("ns")))
+                .append("currentPhase", new BsonString(phase));
     }
 }

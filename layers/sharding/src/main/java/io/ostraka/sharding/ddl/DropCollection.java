@@ -2,6 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import java.util.List;
 import java.util.UUID;
@@ -13,7 +14,7 @@ import org.bson.BsonString;
 /**
  * {@code drop} of a tracked collection.
  *
- * <p><b>States.</b> {@code settle}: no move of it stays undecided. {@code forget}: the catalog drops it, which is the
+ * <p><b>States.</b> {@code forget}: the catalog drops it, which is the
  * moment it is gone. {@code drop}: all shards but one drop what they have of it. {@code tell}: that one does, and tells
  * change streams, after everything the others had to tell of the collection.
  *
@@ -24,7 +25,7 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
 
     enum State {
         NEW,
-        SETTLE,
+
         FORGET,
         DROP,
         TELL,
@@ -53,15 +54,15 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
                 Namespace.parse(stored.getDocument("_id").getString("ns").getValue()),
                 stored.getBinary("uuid").asUuid(),
                 shards,
-                State.valueOf(stored.getString("state").getValue()));
+                storedState(stored, State.FORGET));
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(namespace.toString());
+    public LockRequest locks() {
+        return LockRequest.drop(namespace);
     }
 
-    /** Chunks can migrate to a new shard until the catalog drops the collection. */
+    /** Chunks can migrate to a new shard until the drop has its locks. */
     @Override
     public void updateShards(Supplier<List<ShardId>> current) {
         if (state() == State.FORGET) {
@@ -88,7 +89,7 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
     Effect effect(State in) {
         return switch (in) {
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
-            case SETTLE -> new Effect.SettleMoves("settle", namespace);
+
             case FORGET -> new Effect.Forget("forget", namespace, uuid);
             case DROP -> Effect.Call.toAll("drop", shards.subList(0, shards.size() - 1), command(/* unseen= */ true));
             case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false));

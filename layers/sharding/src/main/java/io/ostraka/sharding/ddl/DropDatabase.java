@@ -1,6 +1,7 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
 import java.util.List;
 import java.util.function.Supplier;
@@ -53,8 +54,8 @@ public final class DropDatabase extends LinearCoordinator<DropDatabase.State> {
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(database);
+    public LockRequest locks() {
+        return LockRequest.dropDatabase(database);
     }
 
     /** A shard that is added after the catalog has dropped the database can bring its own of that name. */

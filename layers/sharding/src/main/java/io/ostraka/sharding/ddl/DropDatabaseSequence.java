@@ -2,7 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import java.util.List;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -40,10 +40,9 @@ public final class DropDatabaseSequence extends LinearCoordinator<DropDatabaseSe
                 State.valueOf(stored.getString("state").getValue()));
     }
 
-    /** The steps lock the database and its collections themselves. */
     @Override
-    public List<String> holds() {
-        return List.of("dropDatabase " + database);
+    public LockRequest locks() {
+        return LockRequest.NONE;
     }
 
     @Override

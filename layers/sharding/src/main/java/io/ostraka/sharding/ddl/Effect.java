@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 
 /** What a coordinator wants done. Doing it twice is the same as doing it once. */
@@ -33,8 +34,8 @@ public sealed interface Effect {
     record CallOwners(String step, Namespace namespace, Generation generation, BsonDocument command)
             implements Effect {}
 
-    /** Lets no plan of the mover for this collection stay undecided, and waits until decided ones are finished. */
-    record SettleMoves(String step, Namespace namespace) implements Effect {}
+    /** The body of a {@link Procedure}. It runs once. */
+    record Run(String step, Supplier<BsonDocument> body) implements Effect {}
 
     /** The collection is tracked from now on, in a database with this primary, which may have been dropped since. */
     record Track(String step, ShardId primary, CollectionRow row, List<ChunkRow> chunks, BsonDocument details)
@@ -64,7 +65,7 @@ public sealed interface Effect {
     /** Runs the steps of a {@link DropDatabaseSequence}. Idempotent. */
     record DropDatabase(String step, String database) implements Effect {}
 
-    /** Another shard is the database's primary, with all that is not sharded. See {@link Jobs}. */
+    /** Another shard is the database's primary, with all that is not sharded. See {@link DatabaseSteps}. */
     record MovePrimary(String step, String database, ShardId from, ShardId to, boolean onlyFromThere)
             implements Effect {}
 

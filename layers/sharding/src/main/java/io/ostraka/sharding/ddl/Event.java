@@ -21,6 +21,9 @@ public sealed interface Event {
     /** All recipients of a resharding answered, and this is what a user asks of it. */
     record Watched(String step, Map<ShardId, BsonDocument> replies, Reshardings.Ask ask) implements Event {}
 
+    /** A procedure has returned. */
+    record Returned(String step, BsonDocument reply) implements Event {}
+
     /** The catalog has changed. */
     record Committed(String step) implements Event {}
 

@@ -31,6 +31,14 @@ abstract class LinearCoordinator<S extends Enum<S>> implements Coordinator {
         this.state = state;
     }
 
+    /** Reads the stored state. Earlier releases waited for migrations in two states, which now resume at {@code afterWait}. */
+    static <S extends Enum<S>> S storedState(BsonDocument stored, S afterWait) {
+        String name = stored.getString("state").getValue();
+        return name.equals("SETTLE") || name.equals("CLEAR")
+                ? afterWait
+                : Enum.valueOf(afterWait.getDeclaringClass(), name);
+    }
+
     final S state() {
         return state;
     }
@@ -84,6 +92,7 @@ abstract class LinearCoordinator<S extends Enum<S>> implements Coordinator {
                     Event.Replied _,
                     Event.Watched _,
                     Event.Planned _,
+                    Event.Returned _,
                     Event.Refused _ -> List.of();
         };
     }

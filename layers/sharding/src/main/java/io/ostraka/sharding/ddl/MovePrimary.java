@@ -2,8 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.sharding.catalog.CollectionChanges;
-import java.util.List;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -19,7 +18,7 @@ import org.bson.BsonString;
  * on from there.
  */
 public final class MovePrimary extends LinearCoordinator<MovePrimary.State> {
-    public static final String TYPE = CollectionChanges.MOVE_PRIMARY;
+    public static final String TYPE = "movePrimary";
 
     enum State {
         NEW,
@@ -62,20 +61,9 @@ public final class MovePrimary extends LinearCoordinator<MovePrimary.State> {
                 stored.getDocument("error"));
     }
 
-    /** Not the database: its collections are changed meanwhile, also by this. */
     @Override
-    public List<String> holds() {
-        return List.of(lockName(database));
-    }
-
-    /** The DDL lock that keeps a database's primary shard from changing. */
-    public static String lockName(String database) {
-        return "movePrimary " + database;
-    }
-
-    @Override
-    public List<ShardId> requiredShards() {
-        return List.of(from, to);
+    public LockRequest locks() {
+        return LockRequest.movePrimary(database, from, to);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.bson.BsonObjectId;
 /**
  * {@code refineCollectionShardKey}: a longer shard key, for which no document moves.
  *
- * <p><b>States.</b> {@code check}: every owner has an index for the longer key. {@code settle}: no chunk is on the move.
+ * <p><b>States.</b> {@code check}: every owner has an index for the longer key.
  * {@code commit}: the catalog takes it, which is the moment it happens. {@code learn}: the owners know it.
  *
  * <p><b>On abort.</b> Before the catalog has changed, and then nothing has.
@@ -29,7 +30,7 @@ public final class RefineShardKey extends LinearCoordinator<RefineShardKey.State
     enum State {
         NEW,
         CHECK,
-        SETTLE,
+
         COMMIT,
         LEARN,
         DONE
@@ -91,13 +92,13 @@ public final class RefineShardKey extends LinearCoordinator<RefineShardKey.State
         String namespace = stored.getDocument("_id").getString("ns").getValue();
         return new RefineShardKey(
                 Request.of(namespace, stored.getDocument("request")),
-                State.valueOf(stored.getString("state").getValue()),
+                storedState(stored, State.COMMIT),
                 stored.getDocument("error"));
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(request.namespace.toString());
+    public LockRequest locks() {
+        return LockRequest.keyChange(TYPE, request.namespace);
     }
 
     @Override
@@ -129,7 +130,7 @@ public final class RefineShardKey extends LinearCoordinator<RefineShardKey.State
                         new CheckKeyIndexRequest(
                                         request.namespace, request.key, request.unique, request.checkUniqueness)
                                 .toBson());
-            case SETTLE -> new Effect.SettleMoves("settle", request.namespace);
+
             case COMMIT ->
                 new Effect.Refine("commit", request.namespace, request.uuid, request.key, request.generation);
             case LEARN ->

@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RenameCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.ReserveNameRequest;
@@ -20,8 +21,7 @@ import org.bson.BsonString;
 /**
  * {@code renameCollection} of a tracked collection, within its database.
  *
- * <p><b>States.</b> {@code settle}: no move of it stays undecided. {@code clear}: none of the tracked collection either that it
- * takes the place of, if there is one. {@code reserve}: where no target may be dropped, the
+ * <p><b>States.</b> {@code reserve}: where no target may be dropped, the
  * database's primary makes an empty collection of the new name that nobody can write to, or says that the name is
  * taken. {@code commit}: the catalog knows the collection by its new name, in a new generation,
  * and no other one by it: from one moment to the next readers find this one. {@code rename}: all
@@ -59,8 +59,6 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
 
     enum State {
         NEW,
-        SETTLE,
-        CLEAR,
         RESERVE,
         COMMIT,
         RENAME,
@@ -134,17 +132,17 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
                         Optional.ofNullable(stored.getDocument("reservation", null))
                                 .map(Reservation::of),
                         Optional.ofNullable(stored.getBinary("replaced", null)).map(BsonBinary::asUuid),
-                        State.valueOf(stored.getString("state").getValue()),
+                        storedState(stored, stored.containsKey("reservation") ? State.RESERVE : State.COMMIT),
                         stored.getDocument("error", new BsonDocument()))
                 .ordered(stored.getBoolean("ordered", BsonBoolean.FALSE).getValue());
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(from.toString(), to.toString());
+    public LockRequest locks() {
+        return LockRequest.rename(from, to);
     }
 
-    /** Chunks can migrate to a new shard until the commit. */
+    /** Chunks can migrate to a new shard until the rename has its locks. */
     @Override
     public void updateShards(Supplier<List<ShardId>> current) {
         if (state() == State.COMMIT) {
@@ -183,11 +181,10 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
     @Override
     State after(State done) {
         return switch (done) {
-            case SETTLE -> replaced.isPresent() ? State.CLEAR : reservation.isPresent() ? State.RESERVE : State.COMMIT;
-            case CLEAR -> State.COMMIT;
+            case NEW -> reservation.isPresent() ? State.RESERVE : State.COMMIT;
             case TELL -> ordered ? State.UNBLOCK : State.DONE;
             case UNBLOCK -> State.DONE;
-            case NEW, RENAME, RESERVE, COMMIT, RELEASE, DONE -> super.after(done);
+            case RENAME, RESERVE, COMMIT, RELEASE, DONE -> super.after(done);
         };
     }
 
@@ -202,7 +199,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
                 error = why.toReply();
                 yield Optional.of(reservation.isPresent() ? State.RELEASE : State.DONE);
             }
-            case NEW, SETTLE, CLEAR, RENAME, TELL, UNBLOCK, RELEASE, DONE -> Optional.empty();
+            case NEW, RENAME, TELL, UNBLOCK, RELEASE, DONE -> Optional.empty();
         };
     }
 
@@ -210,8 +207,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
     Effect effect(State in) {
         return switch (in) {
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
-            case SETTLE -> new Effect.SettleMoves("settle", from);
-            case CLEAR -> new Effect.SettleMoves("clear", to);
+
             case RESERVE -> reserve(reservation.orElseThrow());
             case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced, reservation.map(Reservation::primary));
             case RENAME ->

@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.protocol.ReshardingReplies.BlockReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
@@ -60,10 +61,9 @@ public final class ReshardCollection implements Coordinator {
     /** The names are stored. */
     private enum State {
         NEW,
-        /** Marks the collection, which stops new migrations. */
+        /** Marks the collection. */
         BEGIN,
-        /** Waits for running migrations. */
-        SETTLE,
+
         /** Records the layout that a revert would restore. */
         CAPTURE,
         /** Each donor fixes the start of its oplog. */
@@ -139,7 +139,9 @@ public final class ReshardCollection implements Coordinator {
                 stored.getDocument("asked"),
                 ReshardPlan.of(stored.getDocument("plan")),
                 ShardNames.of(stored.getArray("shards")));
-        resumed.state = State.valueOf(stored.getString("state").getValue());
+        // Earlier releases waited for migrations in a state of its own. Marking the collection is idempotent.
+        String state = stored.getString("state").getValue();
+        resumed.state = state.equals("SETTLE") ? State.BEGIN : State.valueOf(state);
         resumed.attempt = stored.getInt32("attempt").getValue();
         resumed.earlierAttempts =
                 stored.getInt32("earlierAttempts", new BsonInt32(0)).getValue();
@@ -173,6 +175,14 @@ public final class ReshardCollection implements Coordinator {
         return Optional.of(ReshardingRow.of(plan, publicState(), donors, error));
     }
 
+    ReshardPlan plan() {
+        return plan;
+    }
+
+    boolean isBeginning() {
+        return state == State.BEGIN;
+    }
+
     /** Counts the operation now, and its outcome later. */
     void count(CopyCounters counters, CompletableFuture<BsonDocument> result) {
         ReshardPlan.Purpose purpose = plan.purpose();
@@ -193,7 +203,7 @@ public final class ReshardCollection implements Coordinator {
     /** Returns the state under MongoDB's name for it. */
     public String publicState() {
         return switch (state) {
-            case NEW, BEGIN, SETTLE, CAPTURE -> "initializing";
+            case NEW, BEGIN, CAPTURE -> "initializing";
             case DONATE -> plan.isRevert() ? "retaining" : "preparing-to-donate";
             case RETAIN, CANCEL -> "retaining";
             case CLONE -> plan.isRevert() ? "applying" : "cloning";
@@ -218,15 +228,9 @@ public final class ReshardCollection implements Coordinator {
         };
     }
 
-    /** Does not lock the collection: a drop or rename aborts the resharding, and the catalog rejects other DDL operations. */
     @Override
-    public List<String> holds() {
-        return List.of("resharding " + plan.namespace());
-    }
-
-    @Override
-    public List<ShardId> requiredShards() {
-        return plan.recipients();
+    public LockRequest locks() {
+        return LockRequest.resharding(plan.purpose().word(), plan.namespace(), plan.recipients());
     }
 
     @Override
@@ -283,8 +287,7 @@ public final class ReshardCollection implements Coordinator {
 
     private List<Effect> committed() {
         return switch (state) {
-            case BEGIN -> become(State.SETTLE);
-            case SETTLE -> become(plan.reversal().isPresent() ? State.CAPTURE : State.DONATE);
+            case BEGIN -> become(plan.reversal().isPresent() ? State.CAPTURE : State.DONATE);
             case COMMIT -> become(State.RELEASE);
             case END -> become(State.ABORT);
             case CANCEL -> finishAndRetain(plan);
@@ -396,7 +399,7 @@ public final class ReshardCollection implements Coordinator {
             // A layout whose state cannot be stored can never be reverted to.
             case DONATE -> plan.isRevert() && why.code() != ErrorCode.BSON_OBJECT_TOO_LARGE ? List.of() : abort(why);
             case RETAIN -> why.code() == ErrorCode.NO_SUCH_RESHARD_COLLECTION ? abort(why) : List.of();
-            case BEGIN, SETTLE, CAPTURE, CLONE, COMPARE, COMMIT -> fail(why);
+            case BEGIN, CAPTURE, CLONE, COMPARE, COMMIT -> fail(why);
             case FORGET -> {
                 state = State.RELEASE; // A shard has missed the commit.
                 yield List.of();
@@ -433,7 +436,7 @@ public final class ReshardCollection implements Coordinator {
         return switch (state) {
             case NEW, DONE -> throw new IllegalStateException(state + " has no effect");
             case BEGIN -> new Effect.BeginResharding(step(), plan);
-            case SETTLE -> new Effect.SettleMoves(step(), plan.namespace());
+
             case CAPTURE -> new Effect.CaptureLayout(step(), plan);
             case DONATE -> abortable(call(shards, new ReshardDonateRequest(plan).toBson()));
             case RETAIN -> new Effect.Retain(step(), plan, receiveRequests());

@@ -5,9 +5,9 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
 import java.util.HashMap;
 import java.util.Map;
@@ -55,7 +55,7 @@ final class ReshardingEffects {
                 steps.commit(
                         step,
                         () -> catalog.commit(
-                                plan, donors, chunks, new CatalogStore.Change.Put(ShapeChanges.COORDINATORS, then)));
+                                plan, donors, chunks, new CatalogStore.Change.Put(ClusterCatalog.COORDINATORS, then)));
             case Effect.EndResharding(var step, var plan, var why) -> steps.commit(step, () -> catalog.end(plan, why));
             case Effect.CancelRevert(var step, var plan, var why) ->
                 steps.commit(step, () -> catalog.cancelRevert(plan, why));

@@ -12,6 +12,7 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
@@ -82,7 +83,7 @@ sealed interface ShapeChange {
     }
 
     private static List<BsonDocument> indexes(BsonDocument shape) {
-        return shape.getArray("indexes").stream().map(BsonValue::asDocument).toList();
+        return ShapeReply.parse(shape).indexes();
     }
 
     private static String name(BsonDocument index) {

@@ -14,6 +14,8 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.PrepareCollectionReply;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.PrepareCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
@@ -154,7 +156,7 @@ public final class ShardCollection implements Coordinator {
 
     private final Request request;
     private State state;
-    /** What the primary said in prepare: {@code {uuid, options, indexes, empty}}. */
+    /** The primary shard's {@link PrepareCollectionReply}; empty before it has replied. */
     private BsonDocument prepared;
     /** Why it was stopped, as a reply. */
     private BsonDocument error;
@@ -185,13 +187,8 @@ public final class ShardCollection implements Coordinator {
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(request.namespace.toString());
-    }
-
-    @Override
-    public List<ShardId> requiredShards() {
-        return request.shards;
+    public LockRequest locks() {
+        return LockRequest.shardCollection(request.namespace, request.shards);
     }
 
     @Override
@@ -233,7 +230,8 @@ public final class ShardCollection implements Coordinator {
             case Event.Replied(var _, var replies)
             when state == State.PREPARE -> {
                 prepared = replies.get(primary()).clone();
-                if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !isEmpty()) {
+                if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES)
+                        && !prepared().empty()) {
                     error = INVALID_OPTIONS
                             .because(
                                     "presplitHashedZones requires an empty collection, but '%s' has documents",
@@ -243,7 +241,11 @@ public final class ShardCollection implements Coordinator {
                 }
                 try {
                     if (request.conversion.isPresent()) {
-                        checkUniqueKey(request.namespace, request.key, request.options, prepared.getArray("indexes"));
+                        checkUniqueKey(
+                                request.namespace,
+                                request.key,
+                                request.options,
+                                prepared().indexes());
                     }
                     var _ = converted();
                 } catch (CommandException unsupported) {
@@ -266,6 +268,7 @@ public final class ShardCollection implements Coordinator {
                     Event.Committed _,
                     Event.Watched _,
                     Event.Planned _,
+                    Event.Returned _,
                     Event.Refused _ -> List.of();
         };
     }
@@ -279,8 +282,8 @@ public final class ShardCollection implements Coordinator {
         return request.shards.getFirst();
     }
 
-    private boolean isEmpty() {
-        return prepared.getBoolean("empty").getValue();
+    private PrepareCollectionReply prepared() {
+        return PrepareCollectionReply.parse(prepared);
     }
 
     /** Shards beside the primary that get chunks: only of a collection without documents do they. */
@@ -290,7 +293,7 @@ public final class ShardCollection implements Coordinator {
     }
 
     private List<ReshardPlan.Part> parts() {
-        return isEmpty()
+        return prepared().empty()
                 ? Distribution.first(
                         request.key,
                         request.chunks,
@@ -311,9 +314,9 @@ public final class ShardCollection implements Coordinator {
                             shard,
                             new CreateCollectionRequest(
                                             request.namespace,
-                                            prepared.getBinary("uuid").asUuid(),
-                                            prepared.getDocument("options"),
-                                            prepared.getArray("indexes"),
+                                            uuid(),
+                                            prepared().options(),
+                                            prepared().indexes(),
                                             Optional.of(request.key))
                                     .toBson());
                 }
@@ -344,8 +347,7 @@ public final class ShardCollection implements Coordinator {
     }
 
     private UUID uuid() {
-        BsonBinary uuid = prepared.getBinary("uuid");
-        return uuid.asUuid();
+        return prepared().uuid();
     }
 
     private CollectionRow row() {
@@ -357,7 +359,7 @@ public final class ShardCollection implements Coordinator {
                 request.has(ShardingOption.UNIQUE),
                 generation,
                 request.wallMillis);
-        BsonDocument options = prepared.getDocument("options", new BsonDocument());
+        BsonDocument options = prepared().options();
         if (options.isDocument("collation")) {
             row = row.collated(options.getDocument("collation"));
         }
@@ -390,7 +392,7 @@ public final class ShardCollection implements Coordinator {
                 .map(option -> StoredGlobalIndex.convert(
                         request.namespace,
                         request.epoch,
-                        prepared.getArray("indexes"),
+                        prepared().indexes(),
                         request.key,
                         option.zone(),
                         /* maintainAtOnce= */ !participants().isEmpty()))

@@ -3,6 +3,7 @@ package io.ostraka.sharding.ddl;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.util.List;
 import java.util.Optional;
@@ -14,17 +15,17 @@ import org.bson.BsonString;
 /**
  * {@code untrackUnshardedCollection}: one that was moved and has come back to its database's primary is an ordinary one again.
  *
- * <p><b>States.</b> {@code settle}: it is not on the move. {@code forget}: the catalog knows it no more, if it is still where it was.
+ * <p><b>States.</b> {@code forget}: the catalog knows it no more, if it is still where it was.
  * {@code learn}: its shard knows that.
  *
- * <p><b>On abort.</b> While it is being moved the catalog refuses to forget it, and nothing has happened.
+ * <p><b>On abort.</b> Only before the catalog has changed.
  */
 public final class UntrackCollection extends LinearCoordinator<UntrackCollection.State> {
     public static final String TYPE = "untrackUnshardedCollection";
 
     enum State {
         NEW,
-        SETTLE,
+
         FORGET,
         LEARN,
         DONE
@@ -54,13 +55,13 @@ public final class UntrackCollection extends LinearCoordinator<UntrackCollection
                 Namespace.parse(stored.getDocument("_id").getString("ns").getValue()),
                 stored.getBinary("uuid").asUuid(),
                 new ShardId(stored.getString("shard").getValue()),
-                State.valueOf(stored.getString("state").getValue()),
+                storedState(stored, State.FORGET),
                 stored.getDocument("error"));
     }
 
     @Override
-    public List<String> holds() {
-        return List.of(namespace.toString());
+    public LockRequest locks() {
+        return LockRequest.untrack(namespace);
     }
 
     @Override
@@ -97,7 +98,7 @@ public final class UntrackCollection extends LinearCoordinator<UntrackCollection
     Effect effect(State in) {
         return switch (in) {
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
-            case SETTLE -> new Effect.SettleMoves("settle", namespace);
+
             case FORGET -> new Effect.Untrack("forget", namespace, uuid, shard);
             case LEARN ->
                 Effect.Call.toAll("learn", List.of(shard), new RefreshPlacementRequest(namespace, false).toBson());

@@ -1,18 +1,10 @@
 /**
- * Changes of collections that concern several shards.
+ * DDL operations that involve several shards; see docs/internals/ddl.md.
  *
- * <p><b>What is stored.</b> {@code config.coordinators}: one document a running change, {@code {_id: {type, ns}, state,
- * ...}}, from before the first effect until the last.
+ * <p>A {@link io.ostraka.sharding.ddl.Coordinator} is a state machine: events in, idempotent effects out. The
+ * {@link io.ostraka.sharding.ddl.CoordinatorDriver} of the config server primary takes its locks, and stores each state in
+ * {@code config.coordinators} before it runs that state's effects. The next primary repeats the effects of the stored state.
  *
- * <p><b>States.</b> Each {@link io.ostraka.sharding.ddl.Coordinator} lists its own. It is pure: events in, effects out.
- *
- * <p><b>Who drives it.</b> {@link io.ostraka.sharding.ddl.CoordinatorDriver} on the leader of the config servers. It
- * stores a new state before it runs that state's effects, and holds the change's namespace meanwhile.
- *
- * <p><b>On failover.</b> The next leader reads the stored documents and issues the effects of their states again;
- * effects are idempotent. Losing the leadership decides nothing.
- *
- * <p><b>On abort.</b> Only before the catalog has changed. What was prepared is released, and the caller gets the
- * error that stopped it. After the catalog has changed a coordinator only goes forward.
+ * <p>An operation can roll back only until it has changed the catalog. After that, a rejected step is repeated until it succeeds.
  */
 package io.ostraka.sharding.ddl;

@@ -4,6 +4,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.loop.Loop;
+import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -64,8 +65,7 @@ final class AbandonedReceipts implements AutoCloseable {
                                 plan,
                                 "the recipient lost contact with the donor. Check that it can reach the donor's members.")
                         .toBson());
-                MovePlan.Decision decision =
-                        MovePlan.Decision.valueOf(reply.getString("decision").getValue());
+                MovePlan.Decision decision = DecisionReply.parse(reply).decision();
                 LogEvent.log(
                         LOG.atInfo(),
                         20_000_054,

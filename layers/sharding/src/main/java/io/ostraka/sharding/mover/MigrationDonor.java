@@ -23,6 +23,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
@@ -600,7 +601,7 @@ final class MigrationDonor {
     }
 
     private static MovePlan.Decision decided(BsonDocument reply) {
-        return MovePlan.Decision.valueOf(reply.getString("decision").getValue());
+        return DecisionReply.parse(reply).decision();
     }
 
     /** Writers go on; the recipient is told to clean up by the config servers. */

@@ -15,6 +15,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.MigrationReplies.MoveRangeReply;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
@@ -123,9 +124,7 @@ public final class Mover implements AutoCloseable {
         CompletableFuture<MigrationDonor.Outcome> outcome =
                 running.computeIfAbsent(request.plan().id(), _ -> start(request));
         MigrationDonor.Outcome ended = operation.await(outcome);
-        return new BsonDocument("decision", new BsonString(ended.decision().name()))
-                .append("reason", new BsonString(ended.reason()))
-                .append("steps", ended.steps());
+        return new MoveRangeReply(ended.decision(), ended.reason(), ended.steps()).toBson();
     }
 
     private CompletableFuture<MigrationDonor.Outcome> start(MoveRangeRequest request) {

@@ -12,9 +12,6 @@ import org.jspecify.annotations.NullMarked;
 public record ConfirmStepRequest(UUID step) {
     public static final String NAME = "_configsvrConfirmStep";
 
-    /** The reply's boolean field. */
-    public static final String PENDING = "pending";
-
     /** The commands that would undo later operations if they arrived late. Migration and resharding steps name their plan instead. */
     public static final Set<String> FENCED_COMMANDS = Set.of(
             "collMod",

@@ -26,9 +26,6 @@ public final class IndexRequests {
         /** Lets the shard create the index of an empty collection. It travels as the comment, which older shards ignore. */
         public static final BsonString CREATE_IF_EMPTY = new BsonString("implicitlyCreateIndex");
 
-        /** The reply field that reports whether the collection has no documents. Older shards omit it. */
-        public static final String EMPTY = "empty";
-
         public static CheckKeyIndexRequest parse(Fields fields) {
             return new CheckKeyIndexRequest(
                     Namespace.parse(fields.ownString()),

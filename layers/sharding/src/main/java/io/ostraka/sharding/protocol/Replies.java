@@ -14,6 +14,14 @@ import org.jspecify.annotations.NullMarked;
 public final class Replies {
     private Replies() {}
 
+    static List<String> strings(BsonArray array) {
+        return array.stream().map(value -> value.asString().getValue()).toList();
+    }
+
+    static BsonArray array(List<String> strings) {
+        return new BsonArray(strings.stream().map(BsonString::new).toList());
+    }
+
     /** Shard key values at which a chunk can be split. */
     public record SplitPointsReply(List<BsonDocument> points) {
         public static SplitPointsReply parse(BsonDocument reply) {
@@ -64,15 +72,11 @@ public final class Replies {
     /** The user databases that a joining shard already has. */
     public record JoinReply(List<String> databases) {
         public static JoinReply parse(BsonDocument reply) {
-            return new JoinReply(reply.getArray("databases").stream()
-                    .map(name -> name.asString().getValue())
-                    .toList());
+            return new JoinReply(strings(reply.getArray("databases")));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(
-                    "databases",
-                    new BsonArray(databases.stream().map(BsonString::new).toList()));
+            return new BsonDocument("databases", array(databases));
         }
     }
 }

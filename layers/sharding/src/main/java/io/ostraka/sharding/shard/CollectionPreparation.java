@@ -28,6 +28,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.Terms;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.protocol.DdlReplies.PrepareCollectionReply;
 import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +40,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
@@ -173,10 +172,7 @@ public final class CollectionPreparation {
         entry.indexes().stream()
                 .filter(each -> each.isReady() && !each.definition().isId())
                 .forEach(each -> indexes.add(each.definition().toDocument().toBson()));
-        return new BsonDocument("uuid", new BsonBinary(entry.uuid()))
-                .append("options", entry.options())
-                .append("indexes", indexes)
-                .append("empty", BsonBoolean.valueOf(isEmpty(namespace)));
+        return new PrepareCollectionReply(entry.uuid(), entry.options(), indexes, isEmpty(namespace)).toBson();
     }
 
     /** Rejects a collection whose options or documents do not allow the shard key. */

@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.protocol.ConfirmStepRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ConfirmStepReply;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,10 +61,8 @@ public final class DdlFence {
 
     private boolean isPending(ConfirmStepRequest step, Operation operation) {
         try {
-            return config.get()
-                    .ask(step.toBson(), operation)
-                    .getBoolean(ConfirmStepRequest.PENDING)
-                    .getValue();
+            return ConfirmStepReply.parse(config.get().ask(step.toBson(), operation))
+                    .pending();
         } catch (CommandException e) {
             // The coordinator must retry, not roll back a long index build.
             throw e.code() == ErrorCode.CONFIG_SERVER_UNREACHABLE

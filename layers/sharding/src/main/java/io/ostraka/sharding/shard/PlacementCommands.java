@@ -22,6 +22,8 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.protocol.DdlReplies.CheckKeyIndexReply;
+import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
@@ -36,6 +38,7 @@ import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.CleanUpReply;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.sharding.protocol.ShardingOption;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
@@ -44,12 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.bson.BsonArray;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 
 /**
  * What the config servers ask of a shard about collections.
@@ -243,8 +241,7 @@ public final class PlacementCommands {
         if (!index.missing(Optional.of(entry), false).isEmpty()) {
             throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());
         }
-        return new BsonDocument(
-                CheckKeyIndexRequest.EMPTY, BsonBoolean.valueOf(preparation.isEmpty(request.namespace())));
+        return new CheckKeyIndexReply(Optional.of(preparation.isEmpty(request.namespace()))).toBson();
     }
 
     private BsonDocument create(CreateCollectionRequest request, Operation operation) {
@@ -405,19 +402,19 @@ public final class PlacementCommands {
                 KnownPlacement unused = refresher.refresh(entry.namespace(), operation);
             }
         }
-        BsonArray collections = new BsonArray();
-        BsonArray views = new BsonArray();
-        for (CollectionEntry entry : this.views.catalog().ofDatabase(request.database())) {
-            BsonDocument row = new BsonDocument(
-                            "ns", new BsonString(entry.namespace().toString()))
-                    .append("uuid", new BsonBinary(entry.uuid()));
-            if (entry.isView()) {
-                views.add(row.append("options", entry.options()));
-            } else if (isUntracked(entry)) {
-                collections.add(row);
-            }
-        }
-        return new BsonDocument("collections", collections).append("views", views);
+        List<CollectionEntry> entries = List.copyOf(views.catalog().ofDatabase(request.database()));
+        return new UntrackedReply(
+                        entries.stream()
+                                .filter(entry -> !entry.isView() && isUntracked(entry))
+                                .map(entry ->
+                                        new UntrackedReply.Entry(entry.namespace(), entry.uuid(), new BsonDocument()))
+                                .toList(),
+                        entries.stream()
+                                .filter(CollectionEntry::isView)
+                                .map(entry ->
+                                        new UntrackedReply.Entry(entry.namespace(), entry.uuid(), entry.options()))
+                                .toList())
+                .toBson();
     }
 
     /** One that is about to be sharded is not yet, and may never be. */
@@ -471,18 +468,15 @@ public final class PlacementCommands {
         try (View view = views.open()) {
             int reshardings = StoredRows.all(view, ReshardRows.DONORS).size()
                     + StoredRows.all(view, ReshardRows.RECIPIENTS).size();
-            return new BsonDocument("pending", new BsonInt64(ranges))
-                    .append(
-                            "preparedTransactions",
-                            new BsonInt64(transactions
+            return new CleanUpReply(
+                            ranges,
+                            transactions
                                     .shown(view)
                                     .getNumber("currentPrepared")
-                                    .longValue()))
-                    .append(
-                            "commitDecisions",
-                            new BsonInt64(StoredRows.all(view, PreparedRows.COORDINATORS)
-                                    .size()))
-                    .append("reshardings", new BsonInt64(reshardings));
+                                    .longValue(),
+                            StoredRows.all(view, PreparedRows.COORDINATORS).size(),
+                            reshardings)
+                    .toBson();
         }
     }
 

@@ -18,15 +18,18 @@ import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
+import io.ostraka.sharding.protocol.DdlReplies.ChangeReply;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -102,35 +105,33 @@ public final class ShapeCommands {
 
     private BsonDocument shape(ShapeRequest request, Operation operation) {
         CollectionEntry entry = entry(request.namespace(), request.uuid());
-        BsonArray ready = new BsonArray();
-        BsonArray building = new BsonArray();
+        List<BsonDocument> ready = new ArrayList<>();
+        List<String> building = new ArrayList<>();
         for (IndexEntry index : entry.indexes()) {
             if (index.isReady()) {
                 ready.add(index.definition().toDocument().toBson());
             } else {
-                building.add(new BsonString(index.name()));
+                building.add(index.name());
             }
         }
-        return new BsonDocument("options", entry.options())
-                .append("indexes", ready)
-                .append("building", building);
+        return new ShapeReply(entry.options(), ready, building).toBson();
     }
 
     private BsonDocument createIndexes(BuildIndexesRequest request, Operation operation) {
         BuildKey key = new BuildKey(indexWriter.leadership(), request);
         Build build = builds.computeIfAbsent(key, this::begin);
         if (!operation.waitFor(build.result(), ANSWER_NANOS)) {
-            return new BsonDocument("done", BsonBoolean.FALSE);
+            return new ChangeReply(Optional.empty()).toBson();
         }
         forget(key, build);
         IndexWriter.Created created = operation.await(build.result());
-        BsonDocument reply = new BsonDocument("done", BsonBoolean.TRUE)
-                .append("numIndexesBefore", new BsonInt32(created.before()))
+        BsonDocument reply = new BsonDocument("numIndexesBefore", new BsonInt32(created.before()))
                 .append("numIndexesAfter", new BsonInt32(created.after()))
                 .append("createdCollectionAutomatically", BsonBoolean.FALSE);
-        return created.before() == created.after()
-                ? reply.append("note", new BsonString("all indexes already exist"))
-                : reply;
+        if (created.before() == created.after()) {
+            reply.put("note", new BsonString("all indexes already exist"));
+        }
+        return new ChangeReply(Optional.of(reply)).toBson();
     }
 
     private Build begin(BuildKey key) {

@@ -22,13 +22,13 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import io.ostraka.sharding.state.MigrationRecipientState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -72,18 +72,18 @@ public final class ShardStateCommands {
     }
 
     private BsonDocument local(String database) {
-        BsonArray collections = new BsonArray();
+        List<LocalCollection> collections = new ArrayList<>();
         try (View view = views.open()) {
             Set<UUID> cleaning = StoredRows.all(view, MoveRows.RANGE_DELETIONS).stream()
                     .map(MoveRows::uuid)
                     .collect(Collectors.toSet());
             for (CollectionEntry entry : view.catalog().ofDatabase(database)) {
                 if (!entry.isView() && !ReshardPlan.isCopy(entry.namespace())) {
-                    collections.add(local(view, entry, cleaning).toBson());
+                    collections.add(local(view, entry, cleaning));
                 }
             }
         }
-        return new BsonDocument("collections", collections);
+        return LocalCollection.toReply(collections);
     }
 
     private LocalCollection local(View view, CollectionEntry entry, Set<UUID> cleaning) {

@@ -15,12 +15,11 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
 import java.util.ArrayList;
 import java.util.List;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 
 /**
  * Where a chunk can be split, for {@code split} by {@code find} or {@code bounds}.
@@ -39,7 +38,7 @@ public final class SplitCommand {
     public static Command<?> sizes(Views views) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
-                    BsonArray bytes = new BsonArray();
+                    List<Long> bytes = new ArrayList<>();
                     try (View view = views.open()) {
                         CollectionEntry entry = view.catalog().get(request.namespace());
                         ShardKey key = key(views, request.namespace());
@@ -49,10 +48,10 @@ public final class SplitCommand {
                                         key.encodeBound(range.getDocument("max"))))
                                 .toList();
                         for (long size : SplitPoints.sizes(view, entry, key, ranges, operation)) {
-                            bytes.add(new BsonInt64(size));
+                            bytes.add(size);
                         }
                     }
-                    return new BsonDocument("bytes", bytes);
+                    return new ChunkSizesReply(bytes).toBson();
                 });
     }
 

@@ -16,6 +16,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Views;
+import io.ostraka.sharding.protocol.DdlReplies.HashVersionReply;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import java.util.List;
 import java.util.Optional;
@@ -171,10 +172,7 @@ public final class VersionCommands {
     }
 
     private BsonDocument hashVersion(HashVersionRequest request, Operation operation) {
-        return views.catalog()
-                .find(request.namespace())
-                .flatMap(CollectionEntry::hashVersion)
-                .map(version -> version.write(new BsonDocument("inUse", BsonBoolean.TRUE)))
-                .orElseGet(BsonDocument::new);
+        return new HashVersionReply(views.catalog().find(request.namespace()).flatMap(CollectionEntry::hashVersion))
+                .toBson();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -15,6 +14,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.lock.LockTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,10 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import org.assertj.core.api.InstanceOfAssertFactories;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,62 +166,35 @@ class ClusterCatalogTest {
         assertThat(store.find("chunks", new BsonDocument())).isEmpty();
     }
 
-    /** A shard that has not learnt of the copy yet must find it: else nobody puts it in the collection's place. */
     @Test
-    void aCopyIsNotForgottenBeforeAllShardsHaveIt() {
-        Reshardings reshardings = new Reshardings(catalog);
-        CollectionRow row = catalog.collection(THINGS).orElseThrow();
-        ReshardPlan plan = new ReshardPlan(
-                new UUID(4, 4),
+    void aNewPrimaryRestoresTheLocksOfMigrationsAndGlobalIndexBuilds() {
+        MovePlan plan = plans.open(THINGS, at(3), at(8), B, false).orElseThrow();
+        ClusterCatalog next =
+                new ClusterCatalog(store, new Changelog("localhost:1", Clock.SYSTEM, ids), Clock.SYSTEM, ids);
+        LockTable locks = next.locks();
+        MovePlans resumed = new MovePlans(next);
+        assertThat(resumed.restoreLocks()).containsExactly(plan);
+        assertThat(locks.isBlocked(LockRequest.drop(THINGS))).isTrue();
+        assertThat(locks.countUsing(B)).isOne();
+        resumed.settle(plan.id(), "test");
+        List.of(resumed, plans).forEach(each -> each.finish(plan.id(), new BsonDocument()));
+        assertThat(locks.isBlocked(LockRequest.drop(THINGS))).isFalse();
+
+        StoredGlobalIndex index = StoredGlobalIndex.create(
                 THINGS,
-                row.uuid(),
-                row.generation(),
-                KEY,
-                new UUID(5, 5),
-                new Generation(ids.objectId(), store.tick()),
-                List.of(new ReshardPlan.Part(KEY.lowestBound(), KEY.highestBound(), B)),
-                List.of(),
-                true,
-                0,
-                ReshardPlan.Purpose.MOVE,
-                false,
+                "1",
+                BsonDocument.parse("{key: {u: 1}, name: 'u'}"),
+                StoredGlobalIndex.State.BUILDING,
                 Optional.empty());
-        BsonDocument coordinator = new BsonDocument(
-                "_id",
-                new BsonDocument("type", new BsonString(Reshardings.TYPE))
-                        .append("ns", new BsonString(THINGS.toString())));
-        reshardings.begin(plan);
-        ChunkRow chunk = ChunkRow.first(
-                ids.objectId(), plan.newUuid(), KEY, KEY.lowestBound(), KEY.highestBound(), B, 1L << 32, store.tick());
-        reshardings.commit(
-                plan,
-                List.of(A),
-                List.of(chunk),
-                new CatalogStore.Change.Put(ShapeChanges.COORDINATORS, coordinator.append("plan", plan.toBson())));
-
-        UUID uuid = plan.newUuid();
-        Generation next = new Generation(ids.objectId(), store.tick());
-        ShardKey longer = ShardKey.parse(BsonDocument.parse("{k: 1, z: 1}"));
-        Namespace other = new Namespace("test", "other");
-        List<ThrowingCallable> all = List.of(
-                () -> changes.drop(THINGS, uuid),
-                () -> changes.rename(THINGS, other, uuid, Optional.empty(), Optional.empty()),
-                () -> changes.untrack(THINGS, uuid, B),
-                () -> changes.refine(THINGS, uuid, longer, next),
-                () -> changes.makeWhole(THINGS, uuid, new CollectionRow.Form(KEY, false, false), next, B));
-        for (ThrowingCallable change : all) {
-            assertThatThrownBy(change)
-                    .asInstanceOf(InstanceOfAssertFactories.type(CommandException.class))
-                    .extracting(CommandException::code)
-                    .isEqualTo(ErrorCode.RESHARD_COLLECTION_IN_PROGRESS);
-        }
-        DatabaseRow unused = catalog.createDatabase("test", Optional.of(A));
-        unused = changes.movePrimary("test", B, Map.of(THINGS, uuid));
-        assertThat(catalog.collection(THINGS)).isPresent();
-
-        store.commit(List.of(new CatalogStore.Change.Delete(ShapeChanges.COORDINATORS, coordinator.get("_id"))));
-        changes.drop(THINGS, uuid);
-        assertThat(catalog.collection(THINGS)).isEmpty();
+        new GlobalIndexCatalog(catalog).update(THINGS, _ -> List.of(index));
+        GlobalIndexCatalog indexes = new GlobalIndexCatalog(next);
+        indexes.restoreLocks();
+        LockRequest migration = LockRequest.migration(THINGS, A, B);
+        assertThat(List.of(catalog.locks(), locks)).allMatch(table -> table.isBlocked(migration));
+        indexes.update(THINGS, index, current -> current.in(StoredGlobalIndex.State.READY));
+        assertThat(locks.isBlocked(migration)).isFalse();
+        changes.drop(THINGS, new UUID(1, 1));
+        assertThat(catalog.locks().isBlocked(migration)).isFalse();
     }
 
     /** Whoever leads the old primary asks for it, so that it must be written down, and end with the move. */
@@ -277,7 +248,9 @@ class ClusterCatalogTest {
     @Test
     void noMigrationStartsToAShardThatIsBeingRemoved() {
         Supplier<Optional<MovePlan>> open = () -> plans.open(THINGS, at(3), at(8), B, false);
-        assertThatThrownBy(() -> plans.whileRemoving(B, open)).hasMessageContaining("being removed");
+        try (var _ = catalog.locks().tryAcquire(LockRequest.shardRemoval(B)).orElseThrow()) {
+            assertThatThrownBy(open::get).hasMessageContaining("another operation");
+        }
         assertThat(open.get()).isPresent();
     }
 }

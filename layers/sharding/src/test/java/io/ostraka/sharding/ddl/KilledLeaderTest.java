@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -22,6 +23,7 @@ import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.List;
 import java.util.Optional;
@@ -30,10 +32,12 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -42,6 +46,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class KilledLeaderTest {
     private static final int LIVES_ON = 1_000;
+
+    /** The default suite kills the second primary at a sample of its points. */
+    private static final int SECOND_KILL_STRIDE = Boolean.getBoolean("ostraka.long") ? 1 : 5;
+
     private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{k: 'hashed'}"));
     private static final Namespace OLD = new Namespace("db", "old");
     private static final Namespace NEW = new Namespace("db", "new");
@@ -228,13 +236,13 @@ class KilledLeaderTest {
                 cluster.store.tick());
     }
 
-    private static Deadline deadline() {
-        return Deadline.in(Clock.SYSTEM, 10_000);
+    private static Operation client() {
+        return Operation.ofProcess("test", "admin", Deadline.in(Clock.SYSTEM, 10_000));
     }
 
     private static void run(MortalCluster.Leader leader, Change change) {
         try {
-            assertThat(leader.driver.run(change.make.get(), deadline())).isNotNull();
+            assertThat(leader.driver.run(change.make.get(), client())).isNotNull();
         } catch (CommandException refusal) {
             assertThat(change.name()).startsWith("STOPPED");
         } catch (RuntimeException killed) {
@@ -277,9 +285,9 @@ class KilledLeaderTest {
             cluster = cluster(change);
             cluster.commitsUntilBusy = commits++;
             MortalCluster.Leader leader = cluster.new Leader(LIVES_ON);
-            Throwable failure = catchThrowable(() -> leader.driver.run(change.make.get(), deadline()));
+            Throwable failure = catchThrowable(() -> leader.driver.run(change.make.get(), client()));
             assertThat(cluster.blocked).isEmpty();
-            assertThat(cluster.store.find(CoordinatorDriver.COORDINATORS, new BsonDocument()))
+            assertThat(cluster.store.find(ClusterCatalog.COORDINATORS, new BsonDocument()))
                     .isEmpty();
             if (failure == null) {
                 assertThat(Outcome.of(cluster)).isEqualTo(Outcome.of(undisturbed));
@@ -300,13 +308,13 @@ class KilledLeaderTest {
         int killed = 0;
         for (int first = 0; ; first++) {
             boolean reached = false;
-            for (int second = 0; ; second++) {
+            for (int second = first % SECOND_KILL_STRIDE; ; second += SECOND_KILL_STRIDE) {
                 MortalCluster cluster = cluster(change);
                 MortalCluster.Leader one = cluster.new Leader(first);
                 run(one, change);
                 reached = one.isDead();
                 boolean stored = !cluster.store
-                        .find(CoordinatorDriver.COORDINATORS, new BsonDocument())
+                        .find(ClusterCatalog.COORDINATORS, new BsonDocument())
                         .isEmpty();
                 MortalCluster.Leader two = cluster.new Leader(second);
                 two.driver.resume();
@@ -323,7 +331,7 @@ class KilledLeaderTest {
                 assertThat(cluster.blocked)
                         .as("killed at %d, then at %d", first, second)
                         .isEmpty();
-                assertThat(cluster.store.find(CoordinatorDriver.COORDINATORS, new BsonDocument()))
+                assertThat(cluster.store.find(ClusterCatalog.COORDINATORS, new BsonDocument()))
                         .isEmpty();
                 killed++;
                 if (!two.isDead()) {
@@ -334,7 +342,59 @@ class KilledLeaderTest {
                 break;
             }
         }
-        assertThat(killed).as("points at which it can be killed").isGreaterThan(20);
+        assertThat(killed).as("points at which it can be killed").isGreaterThan(20 / SECOND_KILL_STRIDE);
+    }
+
+    /** Stores a coordinator in the state in which release 0.3.0 waited for migrations. */
+    private static void storeAsEarlierRelease(MortalCluster cluster, Change change, String state) {
+        BsonDocument stored = change.make.get().toBson().append("state", new BsonString(state));
+        cluster.store.commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.COORDINATORS, stored)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RESHARD, SETTLE",
+        "REFINE, SETTLE",
+        "CREATE_INDEXES, SETTLE",
+        "UNTRACK, SETTLE",
+        "DROP, SETTLE",
+        "RENAME, SETTLE",
+        "CAREFUL_RENAME, SETTLE",
+        "REPLACING_RENAME, CLEAR"
+    })
+    void resumesFromTheStatesOfAnEarlierRelease(Change change, String state) {
+        MortalCluster undisturbed = cluster(change);
+        run(undisturbed.new Leader(LIVES_ON), change);
+        MortalCluster cluster = cluster(change);
+        storeAsEarlierRelease(cluster, change, state);
+        cluster.new Leader(LIVES_ON).driver.resume();
+        assertThat(Outcome.of(cluster)).isEqualTo(Outcome.of(undisturbed));
+    }
+
+    @Test
+    void aStoredIndexChangeResumesBeforeAReshardingThatHasNotBegun() {
+        MortalCluster cluster = cluster(Change.RESHARD);
+        storeAsEarlierRelease(cluster, Change.RESHARD, "BEGIN");
+        storeAsEarlierRelease(cluster, Change.CREATE_INDEXES, "LOOK");
+        cluster.new Leader(LIVES_ON).driver.resume();
+        assertThat(cluster.indexes.values()).allMatch(names -> names.contains("x_1"));
+        assertThat(cluster.log()).contains("reshardCollection.end");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void holdsItsLocksForAsLongAsItIsStored(Change change) {
+        for (int point = 0; point < LIVES_ON; point++) {
+            MortalCluster cluster = cluster(change);
+            MortalCluster.Leader leader = cluster.new Leader(point);
+            run(leader, change);
+            Coordinator coordinator = change.make.get();
+            LockRequest locks = coordinator.locks();
+            assertThat(leader.catalog.locks().isBlocked(locks)).isEqualTo(leader.driver.isUnfinished(coordinator.id()));
+            if (!leader.isDead()) {
+                return;
+            }
+        }
     }
 
     @Test
@@ -350,7 +410,7 @@ class KilledLeaderTest {
         MortalCluster cluster = cluster(Change.RESHARD);
         cluster.arrived = new DocumentSum(1, 9, 8);
         CoordinatorDriver driver = cluster.new Leader(LIVES_ON).driver;
-        assertThatThrownBy(() -> driver.run(reshard(), deadline()))
+        assertThatThrownBy(() -> driver.run(reshard(), client()))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OPERATION_FAILED));
         assertThat(Outcome.of(cluster).tracked()).containsExactly(OLD + " " + OLD_ID);
@@ -361,12 +421,12 @@ class KilledLeaderTest {
     void aRenameOntoATrackedCollectionOrOfNoneIsRefusedByTheCatalog() {
         MortalCluster cluster = cluster(Change.RENAME);
         CoordinatorDriver driver = cluster.new Leader(LIVES_ON).driver;
-        assertThat(driver.run(shard(NEW), deadline())).isNotNull();
+        assertThat(driver.run(shard(NEW), client())).isNotNull();
         Outcome before = Outcome.of(cluster);
-        assertThatThrownBy(() -> driver.run(Change.RENAME.make.get(), deadline()))
+        assertThatThrownBy(() -> driver.run(Change.RENAME.make.get(), client()))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NAMESPACE_EXISTS));
-        assertThatThrownBy(() -> driver.run(rename(new Namespace("db", "none"), new Namespace("db", "x")), deadline()))
+        assertThatThrownBy(() -> driver.run(rename(new Namespace("db", "none"), new Namespace("db", "x")), client()))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NAMESPACE_NOT_FOUND));
         assertThat(Outcome.of(cluster)).isEqualTo(before);
@@ -380,7 +440,7 @@ class KilledLeaderTest {
         cluster.collections.put(A.name() + "/" + NEW, new UUID(4, 4));
         Outcome before = Outcome.of(cluster);
         CoordinatorDriver driver = cluster.new Leader(LIVES_ON).driver;
-        assertThatThrownBy(() -> driver.run(Change.CAREFUL_RENAME.make.get(), deadline()))
+        assertThatThrownBy(() -> driver.run(Change.CAREFUL_RENAME.make.get(), client()))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NAMESPACE_EXISTS));
         assertThat(Outcome.of(cluster)).isEqualTo(before);
@@ -392,11 +452,11 @@ class KilledLeaderTest {
         CoordinatorDriver driver = cluster.new Leader(LIVES_ON).driver;
         // Both were asked for before either began: the second finds the database gone.
         ShardCollection late = shard(NEW);
-        assertThat(driver.run(Change.DROP_DATABASE.make.get(), deadline())).isNotNull();
+        assertThat(driver.run(Change.DROP_DATABASE.make.get(), client())).isNotNull();
         assertThat(Outcome.of(cluster).tracked())
                 .as("collections of the database too")
                 .isEmpty();
-        assertThat(driver.run(late, deadline())).isNotNull();
+        assertThat(driver.run(late, client())).isNotNull();
         Outcome outcome = Outcome.of(cluster);
         assertThat(outcome.database()).isTrue();
         assertThat(outcome.tracked()).containsExactly(NEW + " " + MortalCluster.MADE);
@@ -420,14 +480,14 @@ class KilledLeaderTest {
         cluster.refused = Optional.of("_shardsvrDropCollection");
         cluster.refusals = 20;
         MortalCluster.Leader leader = cluster.new Leader(LIVES_ON);
-        assertThatThrownBy(() -> leader.driver.run(Change.DROP.make.get(), Deadline.in(Clock.SYSTEM, 10_000)))
+        assertThatThrownBy(() -> leader.driver.run(Change.DROP.make.get(), client()))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("no. The DDL operation has started")
                 .extracting(error -> ((CommandException) error).code())
                 .isEqualTo(ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS);
         assertThat(cluster.refusals).isNegative();
         assertThat(cluster.collections).isEmpty();
-        assertThat(cluster.store.find(CoordinatorDriver.COORDINATORS, new BsonDocument()))
+        assertThat(cluster.store.find(ClusterCatalog.COORDINATORS, new BsonDocument()))
                 .isEmpty();
     }
 }

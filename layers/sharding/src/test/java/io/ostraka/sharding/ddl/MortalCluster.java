@@ -10,11 +10,8 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.Changelog;
 import io.ostraka.sharding.catalog.ClusterCatalog;
-import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.MemoryStore;
-import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.protocol.VerificationRequests.Digest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
 import java.util.HashMap;
@@ -95,12 +92,11 @@ final class MortalCluster {
                     new ClusterCatalog(mortal, new Changelog("localhost:1", Clock.SYSTEM, ids), Clock.SYSTEM, ids);
             this.driver = new CoordinatorDriver(
                     mortal,
-                    new CollectionChanges(catalog),
-                    new Reshardings(catalog),
-                    new MovePlans(catalog),
+                    catalog,
+                    new NoDatabaseSteps(),
                     this::call,
                     Clock.SYSTEM,
-                    new CoordinatorDriver.Limits(0, 0, 1_000, 10_000, 0),
+                    new CoordinatorDriver.Limits(0, 0, 10_000, 0),
                     new Here());
         }
 
@@ -130,6 +126,18 @@ final class MortalCluster {
             BsonDocument reply = perform(shard, command);
             point();
             return reply;
+        }
+    }
+
+    private static final class NoDatabaseSteps implements DatabaseSteps {
+        @Override
+        public void movePrimary(String database, ShardId from, ShardId to, boolean onlyFromThere) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void dropDatabase(String database) {
+            throw new UnsupportedOperationException();
         }
     }
 

@@ -88,13 +88,14 @@ class RemovalDuringDdlTest {
     }
 
     @Test
-    void aRenameReachesAShardThatWasAddedMeanwhile() {
+    void aMigrationToANewShardWaitsForARename() {
         Awaiting.await(() -> removeShard().equals("completed"));
         run("shardCollection: 'd.c', key: {_id: 1}");
         insertInto("d");
         stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrReserveName");
         run("addShard: '" + cluster.shards().getLast() + "'");
-        run("moveChunk: 'd.c', find: {_id: 1}, to: 'shard1'");
+        assertThat(codeOf("moveChunk: 'd.c', find: {_id: 1}, to: 'shard1', maxTimeMS: 500"))
+                .isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED.number());
         finish();
         assertThat(count("d", "b")).isOne();
     }
@@ -162,15 +163,18 @@ class RemovalDuringDdlTest {
     }
 
     @Test
-    void aCommitWaitsForAMigrationThatStartedMeanwhile() {
+    void aRenameWaitsForTheEndOfAMigration() {
         run("shardCollection: 'd.c', key: {_id: 1}");
         insertInto("d");
-        stall("renameCollection: 'd.c', to: 'd.b'", "_shardsvrReserveName");
         Delayed migration = delay("moveChunk: 'd.c', find: {_id: 1}, to: 'shard1'", "_shardsvrReceived");
-        network.drop(_ -> false);
-        var _ = codeOf("renameCollection: 'd.c', to: 'd.b', maxTimeMS: 2000");
+        CompletableFuture<Integer> rename = CompletableFuture.supplyAsync(
+                () -> codeOf("renameCollection: 'd.c', to: 'd.b'"), Thread::startVirtualThread);
+        Awaiting.await(() -> !new Admin(client)
+                .run("{currentOp: 1, waitingForLock: true}")
+                .getList("inprog", Document.class)
+                .isEmpty());
         var _ = migration.finish();
-        finish();
+        assertThat(rename.join()).isZero();
         assertThat(count("d", "b")).isOne();
         assertThat(client.getDatabase("d").getCollection("b").estimatedDocumentCount())
                 .isOne();

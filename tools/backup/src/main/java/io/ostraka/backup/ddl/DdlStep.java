@@ -9,7 +9,7 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.Change;
 import io.ostraka.sharding.catalog.Changelog;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +39,7 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
         ENDED
     }
 
-    private static final BsonString COORDINATORS = new BsonString("config." + CoordinatorDriver.COORDINATORS);
+    private static final BsonString COORDINATORS = new BsonString("config." + ClusterCatalog.COORDINATORS);
     private static final BsonString COLLECTIONS = new BsonString("config.collections");
     private static final BsonString CHANGELOG = new BsonString("config." + Changelog.CHANGES);
 

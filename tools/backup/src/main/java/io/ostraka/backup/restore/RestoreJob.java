@@ -22,7 +22,7 @@ import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.view.View;
 import io.ostraka.server.embedded.RestoredCluster;
 import io.ostraka.server.process.Version;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -52,7 +52,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RestoreJob {
     private static final Namespace USERS = new Namespace("admin", "system.users");
-    private static final Namespace COORDINATORS = new Namespace("config", CoordinatorDriver.COORDINATORS);
+    private static final Namespace COORDINATORS = new Namespace("config", ClusterCatalog.COORDINATORS);
     private static final Namespace COLLECTIONS = new Namespace("config", "collections");
     private static final String UNFINISHED = "unfinished-restore";
 

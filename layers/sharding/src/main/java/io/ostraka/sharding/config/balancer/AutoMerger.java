@@ -9,6 +9,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /**
@@ -119,24 +119,24 @@ public final class AutoMerger implements AutoCloseable {
         byShard.forEach((shard, its) -> {
             for (int from = 0; from < its.size(); from += CHUNKS_PER_REQUEST) {
                 List<ChunkRow> asked = its.subList(from, Math.min(its.size(), from + CHUNKS_PER_REQUEST));
-                BsonArray sizes = sizes(row, shard, asked);
+                List<Long> sizes = sizes(row, shard, asked);
                 for (int i = 0; i < asked.size(); i++) {
-                    all.put(asked.get(i), sizes.get(i).asInt64().getValue());
+                    all.put(asked.get(i), sizes.get(i));
                 }
             }
         });
         return chunks.stream().map(all::get).toList();
     }
 
-    private BsonArray sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks) {
+    private List<Long> sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks) {
         List<BsonDocument> ranges = new ArrayList<>();
         chunks.forEach(chunk -> ranges.add(new BsonDocument("min", chunk.min()).append("max", chunk.max())));
-        return services.shards()
-                .call(
-                        shard,
-                        new ChunkSizesRequest(row.namespace(), ranges).toBson(),
-                        Deadline.in(services.clock(), SIZES_MILLIS))
-                .getArray("bytes");
+        return ChunkSizesReply.parse(services.shards()
+                        .call(
+                                shard,
+                                new ChunkSizesRequest(row.namespace(), ranges).toBson(),
+                                Deadline.in(services.clock(), SIZES_MILLIS)))
+                .bytes();
     }
 
     @Override

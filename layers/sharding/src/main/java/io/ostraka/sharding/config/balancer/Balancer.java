@@ -5,6 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.balancer.BalancerPolicy;
@@ -241,7 +242,9 @@ public final class Balancer implements AutoCloseable {
         ShardId from = next.get().primary();
         try {
             BsonDocument unused = services.driver()
-                    .run(new MovePrimary(next.get().name(), from, to.get(), true), Deadline.never(services.clock()));
+                    .run(
+                            new MovePrimary(next.get().name(), from, to.get(), true),
+                            Operation.ofProcess("movePrimary", "admin", Deadline.never(services.clock())));
             moves.ended(from, "");
             return true;
         } catch (CommandException failed) {

@@ -7,15 +7,16 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
-import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class CollectionBlockers {
             return;
         }
         Optional<ReshardPlan> plan = services.store()
-                .get(ShapeChanges.COORDINATORS, Coordinator.id(Reshardings.TYPE, namespace.toString()))
+                .get(ClusterCatalog.COORDINATORS, Coordinator.id(Reshardings.TYPE, namespace.toString()))
                 .map(coordinator -> ReshardPlan.of(coordinator.getDocument("plan")));
         // A shard without chunks can hold the copy.
         Set<ShardId> waiting = new HashSet<>(draining);
@@ -136,7 +137,8 @@ final class CollectionBlockers {
                         && !index.has(StoredGlobalIndex.DROP)
                         && index.state() != StoredGlobalIndex.State.READY)
                 .forEach(index -> building.add(index.name()));
-        Optional<BsonDocument> change = services.store().get(ShapeChanges.COORDINATORS, ShapeChanges.id(namespace));
+        Optional<BsonDocument> change =
+                services.store().get(ClusterCatalog.COORDINATORS, ChangeCollection.id(namespace));
         change.ifPresent(stored -> building.addAll(ChangeCollection.newIndexes(stored)));
         if (!building.isEmpty()) {
             found.add(indexBuild(namespace, building, draining));
@@ -163,12 +165,11 @@ final class CollectionBlockers {
 
     private List<IndexDefinition> indexesOn(ShardId shard, Deadline deadline) {
         try {
-            return services
-                    .shards()
-                    .call(shard, new ShapeRequest(namespace, collection.uuid()).toBson(), deadline)
-                    .getArray("indexes")
+            return ShapeReply.parse(services.shards()
+                            .call(shard, new ShapeRequest(namespace, collection.uuid()).toBson(), deadline))
+                    .indexes()
                     .stream()
-                    .map(spec -> IndexDefinition.parse(RawDocument.of(spec.asDocument())))
+                    .map(spec -> IndexDefinition.parse(RawDocument.of(spec)))
                     .toList();
         } catch (CommandException _) {
             return List.of(); // The plain createIndex is almost always right.

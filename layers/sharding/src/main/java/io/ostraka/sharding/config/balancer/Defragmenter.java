@@ -125,8 +125,7 @@ public final class Defragmenter {
     }
 
     private void unite(CollectionRow row, Pair pair, ChunkMigrations moves) {
-        moves.moveWhenFree(
-                row.namespace(), pair.moved.min(), pair.moved.max(), pair.stays.shard(), false, operations.get());
+        moves.move(row.namespace(), pair.moved.min(), pair.moved.max(), pair.stays.shard(), false, operations.get());
         boolean movedIsLow = Arrays.compareUnsigned(
                         pair.moved.range().min(), pair.stays.range().min())
                 < 0;

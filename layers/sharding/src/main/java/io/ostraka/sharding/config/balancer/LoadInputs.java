@@ -18,6 +18,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -143,12 +144,10 @@ public final class LoadInputs {
                     .orElseGet(() -> List.of(new ChunkSizesRequest(namespace, List.of(bounds))));
             ShardId owner = chunk(collection, part.range()).shard();
             return OptionalLong.of(requests.stream()
-                    .mapToLong(request -> services.shards()
-                            .call(owner, request.toBson(), Deadline.in(services.clock(), SIZE_TIMEOUT_MILLIS))
-                            .getArray("bytes")
-                            .getFirst()
-                            .asInt64()
-                            .getValue())
+                    .mapToLong(request -> ChunkSizesReply.parse(services.shards()
+                                    .call(owner, request.toBson(), Deadline.in(services.clock(), SIZE_TIMEOUT_MILLIS)))
+                            .bytes()
+                            .getFirst())
                     .sum());
         } catch (CommandException error) {
             // Drains and other collections must not wait for this range.

@@ -10,6 +10,7 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds what keeps data from migrating, for {@code removeShard}, the balancer's status commands and the console. Thread-safe. */
@@ -72,9 +71,8 @@ public final class MigrationBlockers {
         boolean running = findBalancer(draining, found);
         Map<String, ShardId> withoutKeyIndex = new HashMap<>();
         ask(shards).forEach((shard, reply) -> {
-            reply.getArray("withoutKeyIndex")
-                    .forEach(name -> withoutKeyIndex.putIfAbsent(name.asString().getValue(), shard));
-            if (BsonBoolean.TRUE.equals(reply.get("fsyncLocked"))) {
+            reply.withoutKeyIndex().forEach(name -> withoutKeyIndex.putIfAbsent(name, shard));
+            if (reply.fsyncLocked()) {
                 found.add(ofCluster(
                         "fsyncLock",
                         "The primary of shard " + shard
@@ -98,15 +96,10 @@ public final class MigrationBlockers {
     }
 
     /** A database moves only after the index builds of its untracked collections, which only its shard knows of. */
-    private static void findUntrackedBuilds(ShardId shard, BsonDocument reply, List<MigrationBlocker> found) {
-        // Earlier releases do not report them.
-        reply.getDocument("untrackedBuilds", new BsonDocument())
-                .forEach((namespace, indexes) -> found.add(CollectionBlockers.indexBuild(
-                        Namespace.parse(namespace),
-                        indexes.asArray().stream()
-                                .map(name -> name.asString().getValue())
-                                .toList(),
-                        Set.of(shard))));
+    private static void findUntrackedBuilds(ShardId shard, DataSizesReply reply, List<MigrationBlocker> found) {
+        reply.untrackedBuilds()
+                .forEach((namespace, indexes) ->
+                        found.add(CollectionBlockers.indexBuild(Namespace.parse(namespace), indexes, Set.of(shard))));
     }
 
     /** Returns whether the balancer runs rounds. */
@@ -173,19 +166,20 @@ public final class MigrationBlockers {
         }
     }
 
-    private Map<ShardId, BsonDocument> ask(List<ShardRow> shards) {
+    private Map<ShardId, DataSizesReply> ask(List<ShardRow> shards) {
         Deadline deadline = Deadline.in(services.clock(), SHARD_TIMEOUT_MILLIS);
-        Map<ShardId, CompletableFuture<Optional<BsonDocument>>> pending = new TreeMap<>();
+        Map<ShardId, CompletableFuture<Optional<DataSizesReply>>> pending = new TreeMap<>();
         shards.forEach(shard ->
                 pending.put(shard.id(), CompletableFuture.supplyAsync(() -> ask(shard.id(), deadline), threads)));
-        Map<ShardId, BsonDocument> replies = new TreeMap<>();
+        Map<ShardId, DataSizesReply> replies = new TreeMap<>();
         pending.forEach((shard, reply) -> reply.join().ifPresent(document -> replies.put(shard, document)));
         return replies;
     }
 
-    private Optional<BsonDocument> ask(ShardId shard, Deadline deadline) {
+    private Optional<DataSizesReply> ask(ShardId shard, Deadline deadline) {
         try {
-            return Optional.of(services.shards().call(shard, new DataSizesRequest().toBson(), deadline));
+            return Optional.of(
+                    DataSizesReply.parse(services.shards().call(shard, new DataSizesRequest().toBson(), deadline)));
         } catch (CommandException _) {
             return Optional.empty();
         }

@@ -5,10 +5,12 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
@@ -17,7 +19,6 @@ import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonString;
 
 /**
  * Internal commands with which shards commit splits and migrations to the catalog.
@@ -49,17 +50,12 @@ public final class ChunkCommitCommands {
                 CommandSpec.internal(MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse)
                         .handle(this::jumbo),
                 CommandSpec.internal(CommitMoveRequest.NAME, CommandRequirements.Kind.CONTROL, CommitMoveRequest::parse)
-                        .handle((request, _) -> decision(services.plans()
-                                .commit(request.plan(), request.details())
-                                .name())),
+                        .handle((request, _) -> decision(services.plans().commit(request.plan(), request.details()))),
                 CommandSpec.internal(SettleMoveRequest.NAME, CommandRequirements.Kind.CONTROL, SettleMoveRequest::parse)
-                        .handle((request, _) -> decision(services.plans()
-                                .settle(request.plan(), request.reason())
-                                .name())),
+                        .handle((request, _) -> decision(services.plans().settle(request.plan(), request.reason()))),
                 CommandSpec.internal(
                                 MoveDecisionRequest.NAME, CommandRequirements.Kind.CONTROL, MoveDecisionRequest::parse)
-                        .handle((request, _) -> decision(
-                                services.plans().decision(request.plan()).name())),
+                        .handle((request, _) -> decision(services.plans().decision(request.plan()))),
                 CommandSpec.internal(
                                 MoveTopChunkRequest.NAME, CommandRequirements.Kind.WRITE, MoveTopChunkRequest::parse)
                         .handle(this::moveTop));
@@ -76,8 +72,8 @@ public final class ChunkCommitCommands {
         return new BsonDocument();
     }
 
-    private static BsonDocument decision(String decision) {
-        return new BsonDocument("decision", new BsonString(decision));
+    private static BsonDocument decision(Decision decision) {
+        return new DecisionReply(decision).toBson();
     }
 
     private BsonDocument moveTop(MoveTopChunkRequest request, Operation operation) {

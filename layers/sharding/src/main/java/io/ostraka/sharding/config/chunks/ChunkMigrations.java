@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.chunks;
 
-import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
@@ -23,15 +22,17 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,8 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,11 +98,7 @@ public final class ChunkMigrations {
         }
     }
 
-    /**
-     * Moves a range and waits until it has arrived.
-     *
-     * @throws io.ostraka.core.error.CommandException those of {@link io.ostraka.sharding.catalog.MovePlans#open}; 96 if the move was aborted; 50 if the deadline passes first (the move goes on)
-     */
+    /** Waits for the locks of a migration, and runs it. Throws OperationFailed if it aborts. It continues after the deadline. */
     public void move(
             Namespace namespace,
             BsonDocument min,
@@ -111,24 +106,37 @@ public final class ChunkMigrations {
             ShardId to,
             boolean waitForDelete,
             Operation operation) {
-        services.awaitShape(namespace, operation);
-        // A retried request finds its first attempt running. After that, there is nothing left to move unless it
-        // aborted.
+        if (!moveUnlessDdl(namespace, min, max, to, waitForDelete, operation)) {
+            throw OPERATION_FAILED.because(
+                    "The migration of %s to '%s' was aborted: %s", namespace, to, MovePlans.ABORTED_BY_DDL);
+        }
+    }
+
+    /** Runs a migration as {@link #move} does, but returns false if a DDL operation aborts it. */
+    public boolean moveUnlessDdl(
+            Namespace namespace,
+            BsonDocument min,
+            BsonDocument max,
+            ShardId to,
+            boolean waitForDelete,
+            Operation operation) {
+        // A retried request finds its first attempt running. After that, nothing is left to move unless it aborted.
         for (MovePlan same : services.plans().of(namespace)) {
             if (same.min().equals(min) && same.max().equals(max) && same.to().equals(to)) {
                 var _ = await(same, operation);
             }
         }
-        Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete);
+        Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete, operation);
         if (plan.isEmpty()) {
-            return;
+            return true;
         }
         MigrationRunner.Outcome outcome = await(plan.get(), operation);
-        if (outcome.decision() == Decision.ABORTED) {
+        if (outcome.decision() == Decision.ABORTED && !outcome.reason().equals(MovePlans.ABORTED_BY_DDL)) {
             throw OPERATION_FAILED.because(
                     "The migration of %s from '%s' to '%s' was aborted: %s",
                     namespace, plan.get().from(), to, outcome.reason());
         }
+        return outcome.decision() != Decision.ABORTED;
     }
 
     private MigrationRunner.Outcome await(MovePlan plan, Operation operation) {
@@ -141,31 +149,6 @@ public final class ChunkMigrations {
             }
         }
         return operation.await(running);
-    }
-
-    /** Like {@link #move}, but waits for moves that keep the donor or the recipient busy instead of failing. */
-    public void moveWhenFree(
-            Namespace namespace,
-            BsonDocument min,
-            BsonDocument max,
-            ShardId to,
-            boolean waitForDelete,
-            Operation operation) {
-        while (true) {
-            operation.checkAlive();
-            try {
-                move(namespace, min, max, to, waitForDelete, operation);
-                return;
-            } catch (CommandException e) {
-                List<MovePlan> others = services.plans().all();
-                if (e.code() != CONFLICTING_OPERATION_IN_PROGRESS || others.isEmpty()) {
-                    throw e;
-                }
-                for (MovePlan other : others) {
-                    MigrationRunner.Outcome unused = await(other, operation);
-                }
-            }
-        }
     }
 
     /**
@@ -197,7 +180,7 @@ public final class ChunkMigrations {
                                     generation,
                                     List.of(chunks.get(next).min()));
                 }
-                moveWhenFree(namespace, first.min(), chunks.get(next - 1).max(), first.shard(), false, operation);
+                move(namespace, first.min(), chunks.get(next - 1).max(), first.shard(), false, operation);
                 var _ = services.splits().split(namespace, generation, points);
             }
         } catch (CommandException e) {
@@ -250,18 +233,13 @@ public final class ChunkMigrations {
         Set<String> stuck = new HashSet<>();
         List<ClusterState.Shard> states = new ArrayList<>();
         for (ShardRow shard : shards) {
-            BsonDocument reply = services.shards()
-                    .call(shard.id(), new DataSizesRequest().toBson(), Deadline.in(services.clock(), SIZES_MILLIS));
-            for (Map.Entry<String, BsonValue> size : reply.getDocument("bytes").entrySet()) {
-                bytes.computeIfAbsent(size.getKey(), _ -> new HashMap<>())
-                        .put(shard.id(), size.getValue().asNumber().longValue());
-            }
-            // Earlier releases do not report their free space.
-            long freeBytes =
-                    reply.getInt64("freeBytes", new BsonInt64(Long.MAX_VALUE)).getValue();
-            states.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), freeBytes));
-            reply.getArray("withoutKeyIndex")
-                    .forEach(name -> stuck.add(name.asString().getValue()));
+            DataSizesReply reply = DataSizesReply.parse(services.shards()
+                    .call(shard.id(), new DataSizesRequest().toBson(), Deadline.in(services.clock(), SIZES_MILLIS)));
+            reply.bytes()
+                    .forEach((namespace, size) -> bytes.computeIfAbsent(namespace, _ -> new HashMap<>())
+                            .put(shard.id(), size));
+            states.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), reply.freeBytes()));
+            stuck.addAll(reply.withoutKeyIndex());
         }
         List<ClusterState.Collection> collections = new ArrayList<>();
         List<CollectionRow> rows = services.catalog().collections(Optional.empty());
@@ -291,8 +269,8 @@ public final class ChunkMigrations {
     }
 
     /**
-     * Whether its chunks stay where they are for now: one that is never split goes where its database goes, and while indexes are
-     * changed there are no new owners.
+     * Whether its chunks stay where they are for now: one that is never split goes where its database goes, and none migrates
+     * during a DDL operation.
      */
     private boolean isHeld(CollectionRow row) {
         String database = row.namespace().database();
@@ -300,8 +278,7 @@ public final class ChunkMigrations {
                 && services.driver()
                         .running(Coordinator.id(MovePrimary.TYPE, database))
                         .isPresent();
-        return withDatabase
-                || services.driver().running(ShapeChanges.id(row.namespace())).isPresent();
+        return withDatabase || services.locks().isBlocked(LockRequest.migrations(List.of(row.namespace())));
     }
 
     /** Begins a move the balancer decided; empty if the chunk is gone or a shard is busy. */

@@ -16,6 +16,7 @@ import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,7 +63,15 @@ public final class Colocation {
             moves.move(namespace, min, max, to, waitForDelete, operation);
             return;
         }
-        group.members().forEach(MovePlans::checkMayMigrate);
+        // The leader must not move while another member cannot follow.
+        group.members().forEach(MovePlans::checkEnabled);
+        services.locks()
+                .acquire(
+                        LockRequest.migrations(group.members().stream()
+                                .map(CollectionRow::namespace)
+                                .toList()),
+                        operation)
+                .close();
         ShardKey key = group.leader().key();
         BsonDocument low = group.translate(min, key);
         BsonDocument high = group.translate(max, key);
@@ -85,7 +94,7 @@ public final class Colocation {
             if (next == null) {
                 return;
             }
-            moves.moveWhenFree(next.namespace(), next.min(), next.max(), next.shard(), waitForDelete, operation);
+            moves.move(next.namespace(), next.min(), next.max(), next.shard(), waitForDelete, operation);
         }
     }
 

@@ -13,18 +13,18 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ChangeReply;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -94,31 +94,33 @@ public final class ChangeCollectionCommand {
     }
 
     private BsonDocument onShards(CollectionRow row, BsonDocument command, Operation operation) {
-        if (Reshardings.isMarked(row) && command.getFirstKey().equals("createIndexes")) {
-            Optional<BsonDocument> unchanged = services.driver()
-                    .whileStill(
-                            row.namespace().toString(),
-                            operation.deadline(),
-                            () -> confirmIndexes(row, command, operation));
-            if (unchanged.isPresent()) {
-                return unchanged.get();
-            }
-        }
-        RetainedLayout.reject(row, "change the options or indexes of");
         boolean aborted = command.getFirstKey().equals("dropIndexes")
-                && services.driver().abortBuild(row.namespace(), droppedIndexes(command), operation.deadline());
+                && services.driver().abortBuild(row.namespace(), droppedIndexes(command), operation);
+        ChangeCollection change = new ChangeCollection(request(row, command));
         try {
             return services.driver()
                     .run(
-                            new ChangeCollection(request(row, command)),
-                            () -> GlobalIndexDdl.checkLocalChange(current(row), command),
-                            operation.deadline())
+                            change,
+                            () -> {
+                                GlobalIndexDdl.checkLocalChange(current(row), command);
+                                return change;
+                            },
+                            operation)
                     .clone();
-        } catch (CommandException gone) {
-            if (aborted && gone.code() == INDEX_NOT_FOUND) {
-                return new BsonDocument("replies", new BsonDocument()); // it was only being built
+        } catch (CommandException e) {
+            if (aborted && e.code() == INDEX_NOT_FOUND) {
+                return new BsonDocument("replies", new BsonDocument()); // It was only being built.
             }
-            throw gone;
+            if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS
+                    && command.getFirstKey().equals("createIndexes")) {
+                return services.locks()
+                        .with(
+                                LockRequest.indexComparison(row.namespace()),
+                                operation,
+                                () -> confirmIndexes(row, command, operation))
+                        .orElseThrow(() -> e);
+            }
+            throw e;
         }
     }
 
@@ -143,20 +145,20 @@ public final class ChangeCollectionCommand {
         BsonDocument replies = new BsonDocument();
         for (ShardId shard : services.changes().owners(row.namespace(), row.generation())) {
             try {
-                BsonDocument existing = services.shards()
-                        .call(shard, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline());
-                if (!indexNames(existing).containsAll(indexNames(command))) {
+                ShapeReply existing = ShapeReply.parse(services.shards()
+                        .call(shard, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
+                if (!indexNames(existing.indexes()).containsAll(indexNames(command.getArray("indexes")))) {
                     return Optional.empty();
                 }
-                BsonDocument reply;
-                do {
-                    reply = services.shards()
-                            .call(
-                                    shard,
-                                    BuildIndexesRequest.wrap(row.namespace(), row.uuid(), command),
-                                    operation.deadline());
-                } while (BsonBoolean.FALSE.equals(reply.remove("done")));
-                replies.put(shard.name(), reply);
+                while (!replies.containsKey(shard.name())) {
+                    ChangeReply.parse(services.shards()
+                                    .call(
+                                            shard,
+                                            BuildIndexesRequest.wrap(row.namespace(), row.uuid(), command),
+                                            operation.deadline()))
+                            .result()
+                            .ifPresent(result -> replies.put(shard.name(), result));
+                }
             } catch (CommandException e) {
                 throw e.code() == ErrorCode.NAMESPACE_NOT_FOUND
                         ? STALE_CONFIG.because("'%s' was resharded during the operation", row.namespace())
@@ -166,9 +168,7 @@ public final class ChangeCollectionCommand {
         return Optional.of(new BsonDocument("replies", replies));
     }
 
-    private static List<BsonValue> indexNames(BsonDocument holder) {
-        return holder.getArray("indexes").stream()
-                .map(index -> index.asDocument().get("name"))
-                .toList();
+    private static List<BsonValue> indexNames(List<? extends BsonValue> indexes) {
+        return indexes.stream().map(index -> index.asDocument().get("name")).toList();
     }
 }

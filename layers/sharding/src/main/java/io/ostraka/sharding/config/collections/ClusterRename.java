@@ -17,13 +17,14 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
-import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.sharding.ddl.Procedure;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
-import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,7 +58,7 @@ final class ClusterRename {
             // A retry must not report the source as missing while shards still have it under that name.
             services.driver()
                     .awaitFinished(
-                            Coordinator.id(RenameCollection.TYPE, request.from().toString()), operation.deadline());
+                            Coordinator.id(RenameCollection.TYPE, request.from().toString()), operation);
         }
         boolean tracked = isTracked(request.from());
         if (!tracked && !isTracked(request.to())) {
@@ -69,11 +70,9 @@ final class ClusterRename {
         }
         UUID source = expected.or(() -> CollectionLookup.uuidOnPrimary(services, request.from(), operation))
                 .orElseThrow(() -> missing(request.from()));
-        return services.driver()
-                .runSequence(
-                        request.toBson().append("source", new BsonBinary(source)),
-                        () -> trackAndRename(request, source),
-                        operation.deadline());
+        BsonDocument id = Coordinator.id(RenameCollection.TYPE, request.from().toString())
+                .append("request", request.toBson().append("source", new BsonBinary(source)));
+        return services.driver().run(new Procedure(id, () -> trackAndRename(request, source)), operation);
     }
 
     private void check(ClusterRenameRequest request, boolean tracked, Operation operation) {
@@ -123,36 +122,34 @@ final class ClusterRename {
             return reply;
         } finally {
             try {
-                services.driver().run(new UntrackCollection(name, uuid, primary), background.deadline());
+                // A movePrimary can run for hours, and untracks the collection itself.
+                if (services.driver()
+                        .running(Coordinator.id(MovePrimary.TYPE, name.database()))
+                        .isEmpty()) {
+                    var _ = services.driver().run(new UntrackCollection(name, uuid, primary), background);
+                }
             } catch (CommandException e) {
                 LOG.debug("{} stays tracked, as after moveCollection: {}", name, e.getMessage());
             }
         }
     }
 
-    /** Restarts if another operation replaces the target while this one waits for its locks. */
     private BsonDocument rename(ClusterRenameRequest request, Optional<UUID> expected, Operation operation) {
-        while (true) {
-            Optional<UUID> replaced = target(request).map(CollectionRow::uuid);
-            try {
-                return attempt(request, expected, replaced, operation);
-            } catch (CommandException e) {
-                if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS
-                        || target(request).map(CollectionRow::uuid).equals(replaced)) {
-                    throw e;
-                }
-                operation.checkAlive();
-            }
-        }
+        RetainedLayout.reject(source(request), "rename");
+        var _ = services.driver()
+                .run(
+                        coordinator(request, expected),
+                        () -> {
+                            if (OutCollection.isOne(request.from())) {
+                                target(request).ifPresent(target -> checkOutTarget(source(request), target, operation));
+                            }
+                            return coordinator(request, expected);
+                        },
+                        operation);
+        return new BsonDocument("renamed", BsonBoolean.TRUE);
     }
 
-    private BsonDocument attempt(
-            ClusterRenameRequest request, Optional<UUID> expected, Optional<UUID> replaced, Operation operation) {
-        RetainedLayout.reject(source(request), "rename");
-        new ReshardingOperations(services).endBefore(request.from(), operation);
-        if (request.dropTarget()) {
-            new ReshardingOperations(services).endBefore(request.to(), operation);
-        }
+    private Coordinator coordinator(ClusterRenameRequest request, Optional<UUID> expected) {
         CollectionRow from = source(request);
         CollectionDdlCommands.checkNotReplaced(from, expected);
         Optional<RenameCollection.Reservation> reservation = request.dropTarget()
@@ -163,26 +160,14 @@ final class ClusterRename {
                         from.key().toBson()));
         List<ShardId> shards =
                 CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
-        services.driver()
-                .run(
-                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced)
-                                .ordered(DataFormat.ORDERED_RENAME.isAllowedIn(
-                                        services.store().formatVersion())),
-                        () -> checkTarget(request, from, replaced, operation),
-                        operation.deadline());
-        return new BsonDocument("renamed", BsonBoolean.TRUE);
-    }
-
-    private void checkTarget(
-            ClusterRenameRequest request, CollectionRow from, Optional<UUID> replaced, Operation operation) {
-        Optional<CollectionRow> target = target(request);
-        if (!target.map(CollectionRow::uuid).equals(replaced)) {
-            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Cannot rename %s: the target %s was replaced. Retry the operation.", request.from(), request.to());
-        }
-        if (target.isPresent() && OutCollection.isOne(request.from())) {
-            checkOutTarget(from, target.get(), operation);
-        }
+        return new RenameCollection(
+                        request.from(),
+                        request.to(),
+                        from.uuid(),
+                        shards,
+                        reservation,
+                        target(request).map(CollectionRow::uuid))
+                .ordered(DataFormat.ORDERED_RENAME.isAllowedIn(services.store().formatVersion()));
     }
 
     /** Rejects an {@code $out} whose target was sharded, indexed or modified after the pipeline started. */
@@ -191,27 +176,22 @@ final class ClusterRename {
             throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
                     "$out cannot replace %s: it was sharded during processing. Use $merge.", target.namespace());
         }
-        BsonDocument copied = describe(temporary, operation);
-        BsonDocument now = describe(target, operation);
-        if (!ListedOptions.areEquivalent(copied.getDocument("options"), now.getDocument("options"))
-                || !copied.getArray("indexes").containsAll(now.getArray("indexes"))) {
+        ShapeReply copied = GlobalIndexDdl.shape(services, temporary, operation);
+        ShapeReply now = GlobalIndexDdl.shape(services, target, operation);
+        if (!ListedOptions.areEquivalent(comparableOptions(copied), comparableOptions(now))
+                || !copied.indexes().containsAll(now.indexes())) {
             throw OutTarget.changed(target.namespace());
         }
     }
 
-    private BsonDocument describe(CollectionRow row, Operation operation) {
-        BsonDocument description = services.shards()
-                .call(
-                        CollectionDdlCommands.owner(services, row.namespace()),
-                        new ShapeRequest(row.namespace(), row.uuid()).toBson(),
-                        operation.deadline())
-                .clone();
+    private static BsonDocument comparableOptions(ShapeReply shape) {
+        BsonDocument options = shape.options().clone();
         // The router copies a time series with create, which converts older bucket limits to integers.
-        if (description.getDocument("options").get("timeseries") instanceof BsonDocument series) {
+        if (options.get("timeseries") instanceof BsonDocument series) {
             series.replaceAll(
                     (_, value) -> Values.isNumber(value) ? new BsonInt32((int) Values.toDouble(value)) : value);
         }
-        return description;
+        return options;
     }
 
     private boolean isTracked(Namespace namespace) {

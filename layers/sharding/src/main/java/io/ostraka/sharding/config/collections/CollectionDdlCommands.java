@@ -20,21 +20,20 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
-import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.DropDatabaseSequence;
-import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.sharding.ddl.Procedure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
@@ -82,11 +81,7 @@ public final class CollectionDdlCommands {
                                 ClusterDropDatabaseRequest.NAME,
                                 CommandRequirements.Kind.WRITE,
                                 ClusterDropDatabaseRequest::parse)
-                        .handle((request, operation) -> services.driver()
-                                .runSequence(
-                                        request.toBson(),
-                                        () -> dropDatabase(request.database()),
-                                        operation.deadline())),
+                        .handle((request, operation) -> dropDatabase(request.database(), operation)),
                 CommandSpec.internal(
                                 ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse)
                         .handle(new ClusterRename(services, background)::run),
@@ -129,45 +124,49 @@ public final class CollectionDdlCommands {
 
     private boolean drop(Namespace namespace, Optional<UUID> expected, BsonDocument command, Operation operation) {
         CollectionLookup.checkUuid(services, namespace, expected, operation);
-        new ReshardingOperations(services).endBefore(namespace, operation);
+
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         Optional<ShardId> owner = row.flatMap(_ -> findOwner(services, namespace));
         if (owner.isEmpty()) {
             // A concurrent or interrupted drop may have removed the catalog entry, but not yet the shards' data.
-            services.driver()
-                    .awaitFinished(Coordinator.id(DropCollection.TYPE, namespace.toString()), operation.deadline());
+            services.driver().awaitFinished(Coordinator.id(DropCollection.TYPE, namespace.toString()), operation);
             return false;
         }
         checkNotReplaced(row.get(), expected);
         services.log("dropCollection.start", namespace.toString(), command);
-        services.driver()
+        var _ = services.driver()
                 .run(
                         new DropCollection(namespace, row.get().uuid(), shards(services, owner.get())),
-                        operation.deadline());
-        boolean wasCopied = services.catalog()
-                .collection(namespace)
-                .filter(now -> now.formerly().contains(new BsonBinary(row.get().uuid())))
-                .isPresent();
+                        () -> {
+                            // A resharding may have committed during the wait.
+                            CollectionRow current =
+                                    services.catalog().collection(namespace).orElse(row.get());
+                            checkNotReplaced(current, expected);
+                            return new DropCollection(
+                                    namespace,
+                                    current.uuid(),
+                                    shards(
+                                            services,
+                                            findOwner(services, namespace).orElse(owner.get())));
+                        },
+                        operation);
         if (!row.get().globalIndexes().isEmpty()) {
             dropUnusedEntries(command, operation);
         }
-        // A copy that was begun just then has become the collection, which is still there.
-        return !wasCopied || drop(namespace, expected, command, operation);
+        return true;
     }
 
-    private BsonDocument dropDatabase(String database) {
-        services.driver().checkCanDrop(database);
-        DropDatabaseSequence sequence = new DropDatabaseSequence(database);
-        if (services.driver().isUnfinished(sequence.id())) {
-            services.driver().awaitFinished(sequence.id(), background.deadline());
-            return sequence.result();
-        }
-        return DataFormat.RESUMABLE_DROP_DATABASE.isAllowedIn(services.store().formatVersion())
+    private BsonDocument dropDatabase(String database, Operation operation) {
+        services.locks().checkNoneStopped(database);
+        Coordinator sequence = new DropDatabaseSequence(database);
+        boolean stored = services.driver().isUnfinished(sequence.id())
+                || (DataFormat.RESUMABLE_DROP_DATABASE.isAllowedIn(
+                                services.store().formatVersion())
                         && !services.catalog()
                                 .collections(Optional.of(database))
-                                .isEmpty()
-                ? services.driver().run(sequence, background.deadline())
-                : runDropSteps(database);
+                                .isEmpty());
+        return services.driver()
+                .run(stored ? sequence : new Procedure(sequence.id(), () -> runDropSteps(database)), operation);
     }
 
     /** Drops the tracked collections of a database one at a time, and then the rest. */
@@ -178,23 +177,19 @@ public final class CollectionDdlCommands {
                 drop(row.namespace(), Optional.empty(), command, background);
             }
         }
-        // A movePrimary that outlived the drop would give a recreated database a primary shard without its data.
-        return services.driver()
-                .whileStill(
-                        MovePrimary.lockName(database),
-                        background.deadline(),
-                        () -> dropRemainder(database, command, background));
-    }
-
-    private BsonDocument dropRemainder(String database, BsonDocument command, Operation operation) {
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
-            services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), operation.deadline());
+            services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), background);
             return new BsonDocument();
         }
         services.log("dropDatabase.start", database, command);
-        return services.driver()
-                .run(new DropDatabase(database, shards(services, row.get().primary())), operation.deadline());
+        // The primary shard can change during the wait for the locks.
+        Supplier<Coordinator> drop = () -> new DropDatabase(
+                database,
+                shards(
+                        services,
+                        services.catalog().database(database).orElse(row.get()).primary()));
+        return services.driver().run(drop.get(), drop, background);
     }
 
     private BsonDocument allowMigrations(SwitchRequest request, Operation operation) {

@@ -14,12 +14,15 @@ import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -72,9 +75,8 @@ final class GlobalIndexDdl {
             BsonValue target = command.get("index");
             if (command.getFirstKey().equals("collMod")
                     && target instanceof BsonDocument change
-                    && (selects(change.get("name"), index) || selects(change.get("keyPattern"), index))
-                    && !index.isSettled()) {
-                StoredGlobalIndex.checkSettled(collection.document());
+                    && (selects(change.get("name"), index) || selects(change.get("keyPattern"), index))) {
+                index.checkModifiable();
             }
             if (command.getFirstKey().equals("dropIndexes")
                     && (selects(target, index) || (new BsonString("*").equals(target) && !index.isSettled()))) {
@@ -142,7 +144,11 @@ final class GlobalIndexDdl {
         }
         checkFormat(local);
         BsonDocument reply = locally.apply(command);
-        catalog.update(namespace, global.get(), index -> index.with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE));
+        catalog.begin(
+                namespace,
+                global.get(),
+                index -> index.with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE),
+                operation);
         var _ = jobs.awaitSettled(namespace, global.get(), operation);
         return reply;
     }
@@ -216,11 +222,19 @@ final class GlobalIndexDdl {
         }
         List<StoredGlobalIndex> added = new ArrayList<>();
         List<StoredGlobalIndex> awaited = new ArrayList<>();
-        List<BsonDocument> before = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> {
-            List<BsonDocument> existing = localIndexes(services, collection, operation);
-            catalog.update(namespace, current -> register(current, specs, existing, added, awaited));
-            return existing;
-        });
+        List<BsonDocument> before = new ArrayList<>();
+        // Repeating the definition of an existing index takes no lock here, so that it succeeds during a resharding.
+        boolean adds = specs.stream()
+                .anyMatch(spec -> globalOption(collection, spec).isPresent()
+                        && collection.globalIndexes().stream().noneMatch(index -> selects(spec.get("name"), index)));
+        if (adds) {
+            try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
+                before.addAll(localIndexes(services, collection, operation));
+                catalog.update(namespace, current -> register(current, specs, before, added, awaited));
+            }
+        } else {
+            var _ = register(collection, specs, localIndexes(services, collection, operation), added, awaited);
+        }
         try {
             awaited.forEach(index -> jobs.awaitBuilt(namespace, index, operation));
             BsonDocument reply = locally.apply(command);
@@ -298,9 +312,15 @@ final class GlobalIndexDdl {
     /** Dropping the {@code _id} index removes only its global part. */
     private BsonDocument drop(BsonDocument command, UnaryOperator<BsonDocument> locally) {
         BsonValue target = command.get("index");
-        BsonDocument shape = shape(services, collection, operation);
-        int before = shape.getArray("indexes").size();
-        collection.globalIndexes().forEach(index -> shape.getArray("building").add(new BsonString(index.name())));
+        ShapeReply local = shape(services, collection, operation);
+        int before = local.indexes().size();
+        ShapeReply shape = new ShapeReply(
+                local.options(),
+                local.indexes(),
+                Stream.concat(
+                                local.building().stream(),
+                                collection.globalIndexes().stream().map(StoredGlobalIndex::name))
+                        .toList());
         List<StoredGlobalIndex> id = collection.globalIndexes().stream()
                 .filter(index ->
                         definition(index.spec()).isId() && !(target instanceof BsonArray) && selects(target, index))
@@ -330,14 +350,15 @@ final class GlobalIndexDdl {
 
     private void dropAll(List<StoredGlobalIndex> indexes, boolean withLocal) {
         for (StoredGlobalIndex index : indexes) {
-            catalog.update(
+            catalog.begin(
                     namespace,
                     index,
                     current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE)
                             .with(
                                     StoredGlobalIndex.DROP_LOCAL,
-                                    BsonBoolean.valueOf(withLocal || current.has(StoredGlobalIndex.DROP_LOCAL))));
-            var _ = services.driver().abortBuild(namespace, Optional.of(List.of(index.name())), operation.deadline());
+                                    BsonBoolean.valueOf(withLocal || current.has(StoredGlobalIndex.DROP_LOCAL))),
+                    operation);
+            var _ = services.driver().abortBuild(namespace, Optional.of(List.of(index.name())), operation);
         }
         for (StoredGlobalIndex index : indexes) {
             var _ = jobs.awaitSettled(namespace, index, operation);
@@ -346,26 +367,24 @@ final class GlobalIndexDdl {
 
     /** Returns the finished indexes of one of the collection's shards, starting with the {@code _id} index. */
     static List<BsonDocument> localIndexes(ConfigServices services, CollectionRow collection, Operation operation) {
-        return shape(services, collection, operation).getArray("indexes").stream()
-                .map(BsonValue::asDocument)
-                .toList();
+        return shape(services, collection, operation).indexes();
     }
 
     /** Earlier releases could shard a capped collection. It allows no transactions, which maintain a global index. */
     static void checkNotCapped(ConfigServices services, CollectionRow collection, Operation operation) {
         if (BsonBoolean.TRUE.equals(
-                shape(services, collection, operation).getDocument("options").get("capped"))) {
+                shape(services, collection, operation).options().get("capped"))) {
             throw ErrorCode.CANNOT_CREATE_INDEX.because(
                     "Capped collection '%s' cannot have a global index", collection.namespace());
         }
     }
 
-    private static BsonDocument shape(ConfigServices services, CollectionRow collection, Operation operation) {
-        return services.shards()
+    static ShapeReply shape(ConfigServices services, CollectionRow collection, Operation operation) {
+        return ShapeReply.parse(services.shards()
                 .call(
                         CollectionDdlCommands.owner(services, collection.namespace()),
                         new ShapeRequest(collection.namespace(), collection.uuid()).toBson(),
-                        operation.deadline());
+                        operation.deadline()));
     }
 
     private static IndexDefinition definition(BsonDocument spec) {

@@ -26,6 +26,7 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,10 @@ final class GlobalIndexJob {
             refreshShardKeys();
             return;
         }
-        services.driver().settleMoves(namespace);
+        // An earlier release may have left a migration running.
+        services.locks()
+                .acquire(LockRequest.globalIndexChange(namespace), operation)
+                .close();
         switch (index.state()) {
             case PREPARING, BUILDING -> {
                 if (index.has(StoredGlobalIndex.DROP)) {
@@ -273,7 +277,7 @@ final class GlobalIndexJob {
                                 collection.key(),
                                 /* splittable= */ false,
                                 command)),
-                        operation.deadline());
+                        operation);
     }
 
     private void changeLocally(String name, String field, BsonValue value) {
@@ -282,7 +286,7 @@ final class GlobalIndexJob {
                         new ChangeCollection(ChangeCollectionCommand.request(
                                 collection,
                                 new BsonDocument(name, new BsonString(namespace.collection())).append(field, value))),
-                        operation.deadline());
+                        operation);
     }
 
     /** Shards the collection of entries, with one chunk on each eligible shard. */
@@ -330,6 +334,6 @@ final class GlobalIndexJob {
                                 services.ids().objectId(),
                                 services.store().tick(),
                                 services.clock().wallMillis())),
-                        operation.deadline());
+                        operation);
     }
 }

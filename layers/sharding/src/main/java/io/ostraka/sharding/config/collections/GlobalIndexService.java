@@ -19,14 +19,13 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.Procedure;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link GlobalIndexJob} for each index that needs one, on the config server primary. Thread-safe. */
+/** Starts a coordinator for each global index that is being built, changed or dropped. Its state is the index's
+ * {@link StoredGlobalIndex}, and its steps are {@link GlobalIndexJob}. Thread-safe. */
 @NullMarked
 public final class GlobalIndexService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalIndexService.class);
@@ -50,15 +50,13 @@ public final class GlobalIndexService implements AutoCloseable {
     /** An internal error that repeats in one step, as a damaged file does, fails the build. */
     private static final int MAX_INTERNAL_ERRORS = 3;
 
-    /** A job's thread. Its result is the error that failed the build. */
-    private record Running(CompletableFuture<Optional<CommandException>> result, AtomicReference<String> lastError) {}
+    private static final String TYPE = "globalIndex";
 
     private final ConfigServices services;
     private final GlobalIndexCatalog catalog;
     private final Supplier<GlobalIndexWorker> workers;
     private final Operation background;
     private final Executor threads;
-    private final Map<Namespace, Running> running = new ConcurrentHashMap<>();
 
     private @Nullable GlobalIndexWorker worker;
 
@@ -111,7 +109,8 @@ public final class GlobalIndexService implements AutoCloseable {
         while (catalog.find(namespace, index)
                 .filter(current -> !current.isSettled())
                 .isPresent()) {
-            failure = operation.await(job(namespace, index).result);
+            BsonDocument error = operation.await(job(namespace, index));
+            failure = error.isEmpty() ? Optional.empty() : Optional.of(CommandException.fromReply(error));
         }
         return failure;
     }
@@ -125,16 +124,16 @@ public final class GlobalIndexService implements AutoCloseable {
         }
     }
 
-    private Running job(Namespace namespace, StoredGlobalIndex index) {
-        Running job = running.compute(index.entries(), (_, known) -> {
-            AtomicReference<String> lastError = new AtomicReference<>("");
-            return known != null && !known.result.isDone()
-                    ? known
-                    : new Running(
-                            CompletableFuture.supplyAsync(() -> run(namespace, index, lastError), threads), lastError);
-        });
-        running.values().removeIf(each -> each.result.isDone());
-        return job;
+    /** Starts or joins the coordinator of an index. Its result is the error reply of a failed build, or empty. */
+    private CompletableFuture<BsonDocument> job(Namespace namespace, StoredGlobalIndex index) {
+        AtomicReference<String> lastError = new AtomicReference<>("");
+        return services.driver()
+                .start(new Procedure(
+                        Coordinator.id(TYPE, index.entries().toString()),
+                        () -> run(namespace, index, lastError)
+                                .map(CommandException::toReply)
+                                .orElseGet(BsonDocument::new),
+                        () -> catalog.find(namespace, index).map(current -> describe(namespace, current, lastError))));
     }
 
     private Optional<CommandException> run(
@@ -231,25 +230,12 @@ public final class GlobalIndexService implements AutoCloseable {
         }
     }
 
-    /** Describes the jobs for {@code $currentOp}. Progress is counted in record numbers, which include deleted documents. */
-    public List<BsonDocument> currentOperations() {
-        List<BsonDocument> operations = new ArrayList<>();
-        running.values().removeIf(each -> each.result.isDone());
-        for (CollectionRow collection : running.isEmpty()
-                ? List.<CollectionRow>of()
-                : services.catalog().collections(Optional.empty())) {
-            for (StoredGlobalIndex index : collection.globalIndexes()) {
-                Optional.ofNullable(running.get(index.entries()))
-                        .ifPresent(job -> operations.add(describe(collection, index, job)));
-            }
-        }
-        return operations;
-    }
-
-    private static BsonDocument describe(CollectionRow collection, StoredGlobalIndex index, Running job) {
+    /** Describes a job for {@code $currentOp}. Progress is counted in record numbers, which include deleted documents. */
+    private static BsonDocument describe(
+            Namespace namespace, StoredGlobalIndex index, AtomicReference<String> lastError) {
         BsonDocument operation = new BsonDocument("desc", new BsonString("GlobalIndexBuilder"))
                 .append("op", new BsonString("command"))
-                .append("ns", new BsonString(collection.namespace().toString()))
+                .append("ns", new BsonString(namespace.toString()))
                 .append("index", new BsonString(index.name()))
                 .append(
                         "phase",
@@ -276,7 +262,7 @@ public final class GlobalIndexService implements AutoCloseable {
                                             .mapToLong(ScanPosition::last)
                                             .sum())));
         }
-        Optional.ofNullable(job.lastError.get())
+        Optional.ofNullable(lastError.get())
                 .filter(message -> !message.isEmpty())
                 .ifPresent(message -> operation.append("errmsg", new BsonString(message)));
         return operation;

@@ -13,6 +13,7 @@ import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.resharding.UniqueIndexes;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,22 +56,26 @@ public final class GlobalUniqueIndexes implements UniqueIndexes {
         Namespace namespace = collection.namespace();
         var _ = setting.eligibleShards(services.catalog());
         List<StoredGlobalIndex> all = new ArrayList<>();
-        var _ = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> {
-            List<BsonDocument> local = GlobalIndexDdl.localIndexes(services, current(collection), operation);
-            new GlobalIndexCatalog(services.catalog()).update(namespace, row -> {
-                all.addAll(row.globalIndexes());
-                for (BsonDocument spec : unenforced(row, key, local)) {
-                    all.add(StoredGlobalIndex.create(
-                            namespace,
-                            services.ids().objectId().toHexString(),
-                            spec,
-                            StoredGlobalIndex.State.PREPARING,
-                            setting.zone()));
-                }
-                return all;
-            });
-            return true;
-        });
+        if (!needConversion(current(collection), key, operation)) {
+            all.addAll(current(collection).globalIndexes());
+        } else {
+            try (var _ =
+                    services.locks().acquire(LockRequest.modification(operation.command(), namespace), operation)) {
+                List<BsonDocument> local = GlobalIndexDdl.localIndexes(services, current(collection), operation);
+                new GlobalIndexCatalog(services.catalog()).update(namespace, row -> {
+                    all.addAll(row.globalIndexes());
+                    for (BsonDocument spec : unenforced(row, key, local)) {
+                        all.add(StoredGlobalIndex.create(
+                                namespace,
+                                services.ids().objectId().toHexString(),
+                                spec,
+                                StoredGlobalIndex.State.PREPARING,
+                                setting.zone()));
+                    }
+                    return all;
+                });
+            }
+        }
         for (StoredGlobalIndex index : all) {
             if (index.has(StoredGlobalIndex.DROP)) {
                 var _ = jobs.awaitSettled(namespace, index, operation);

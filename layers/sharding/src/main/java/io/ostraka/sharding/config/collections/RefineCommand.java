@@ -122,6 +122,6 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
                                         .toList(),
                                 row.unique(),
                                 request.checkUniqueness)),
-                        operation.deadline()));
+                        operation));
     }
 }

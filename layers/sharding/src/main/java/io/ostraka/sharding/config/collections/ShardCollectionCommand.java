@@ -34,6 +34,8 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.CheckKeyIndexReply;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.ShardingOption;
@@ -44,7 +46,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -255,12 +256,13 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private RawDocument once(Request request, Optional<CollectionRow> existing, Operation operation) {
         if (existing.isPresent() && existing.get().isUnsplittable()) {
-            // No index may go between the look at it and the change of the key.
-            List<ReshardPlan.Part> chunks = services.driver()
-                    .whileStill(
-                            request.namespace.toString(),
-                            operation.deadline(),
-                            () -> shardWhereItIs(request, existing.get(), operation));
+            List<ReshardPlan.Part> chunks = services.locks()
+                    .with(
+                            LockRequest.keyChange(ShardCollection.TYPE, request.namespace),
+                            operation,
+                            () -> alreadyDone(request).isPresent()
+                                    ? List.of()
+                                    : shardWhereItIs(request, existing.get(), operation));
             moves.distribute(request.namespace, existing.get().uuid(), chunks, operation);
             return RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString())));
         }
@@ -295,8 +297,14 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 new BsonDocument("shardKey", request.key.toBson())
                         .append("primary", new BsonString(database.primary().name())));
         try {
-            return RawDocument.of(
-                    services.driver().run(coordinator, () -> checkUntracked(request.namespace), operation.deadline()));
+            return RawDocument.of(services.driver()
+                    .run(
+                            coordinator,
+                            () -> {
+                                checkUntracked(request.namespace);
+                                return coordinator;
+                            },
+                            operation));
         } catch (CommandException e) {
             // Another router may have asked at the same time and come first.
             return alreadyDone(request).orElseThrow(() -> e);
@@ -362,18 +370,18 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         List<ReshardPlan.Part> chunks = chunksOfMoved(request, owner);
         ensureTimeSeries(request, owner, operation);
         ShardKey key = storedKey(request, owner, operation);
-        BsonDocument checked = services.shards()
-                .call(
-                        owner,
-                        new CheckKeyIndexRequest(
-                                        request.namespace,
-                                        key,
-                                        request.has(ShardingOption.UNIQUE),
-                                        request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
-                                .toBson(request.has(ShardingOption.IMPLICITLY_CREATE_INDEX)),
-                        operation.deadline());
-        if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES)
-                && BsonBoolean.FALSE.equals(checked.get(CheckKeyIndexRequest.EMPTY))) {
+        Optional<Boolean> empty = CheckKeyIndexReply.parse(services.shards()
+                        .call(
+                                owner,
+                                new CheckKeyIndexRequest(
+                                                request.namespace,
+                                                key,
+                                                request.has(ShardingOption.UNIQUE),
+                                                request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
+                                        .toBson(request.has(ShardingOption.IMPLICITLY_CREATE_INDEX)),
+                                operation.deadline()))
+                .empty();
+        if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !empty.orElse(true)) {
             throw INVALID_OPTIONS.because(
                     "presplitHashedZones requires an empty collection, but '%s' has documents", request.namespace);
         }
@@ -390,23 +398,15 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                             /* maintainAtOnce= */ false);
                 })
                 .orElse(List.of());
-        boolean done = services.driver()
-                .betweenMigrations(
-                        List.of(request.namespace),
-                        () -> services.changes()
-                                .makeWhole(
-                                        request.namespace,
-                                        row.uuid(),
-                                        new CollectionRow.Form(
-                                                key,
-                                                request.has(ShardingOption.UNIQUE),
-                                                false,
-                                                converted,
-                                                request.conversion),
-                                        new Generation(
-                                                services.ids().objectId(),
-                                                services.store().tick()),
-                                        owner));
+        boolean done = services.changes()
+                .makeWhole(
+                        request.namespace,
+                        row.uuid(),
+                        new CollectionRow.Form(
+                                key, request.has(ShardingOption.UNIQUE), false, converted, request.conversion),
+                        new Generation(
+                                services.ids().objectId(), services.store().tick()),
+                        owner);
         if (!done) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "'%s' has moved during the operation. Retry the operation.", request.namespace);
@@ -419,9 +419,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                                 .append("comment", ShardCollection.changeEvent(row.uuid(), key, request.options)),
                         operation.deadline());
         // Chunks cannot migrate until the converted indexes are built.
-        return converted.isEmpty() && BsonBoolean.TRUE.equals(checked.get(CheckKeyIndexRequest.EMPTY))
-                ? chunks
-                : List.of();
+        return converted.isEmpty() && empty.orElse(false) ? chunks : List.of();
     }
 
     private List<ReshardPlan.Part> chunksOfMoved(Request request, ShardId owner) {

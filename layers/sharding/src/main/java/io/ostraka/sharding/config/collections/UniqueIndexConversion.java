@@ -10,6 +10,7 @@ import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.lock.LockRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +65,7 @@ final class UniqueIndexConversion {
                     "collMod cannot combine unique or prepareUnique of global index %s with other changes",
                     local.name());
         }
-        StoredGlobalIndex.checkSettled(collection.document());
+        global(collection).ifPresent(StoredGlobalIndex::checkModifiable);
         BsonDocument reply = new BsonDocument();
         if (!local.unique() && change.containsKey("unique")) {
             boolean dryRun = Values.isTrue(command.get("dryRun", BsonBoolean.FALSE));
@@ -106,11 +107,12 @@ final class UniqueIndexConversion {
             var _ = placement.eligibleShards(services.catalog());
         }
         existing.ifPresent(index -> {
-            catalog.update(
+            catalog.begin(
                     namespace,
                     index,
                     current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE)
-                            .with(StoredGlobalIndex.DROP_LOCAL, BsonBoolean.FALSE));
+                            .with(StoredGlobalIndex.DROP_LOCAL, BsonBoolean.FALSE),
+                    operation);
             var _ = jobs.awaitSettled(namespace, index, operation);
         });
         if (!prepared) {
@@ -163,16 +165,15 @@ final class UniqueIndexConversion {
     }
 
     private void update(Function<CollectionRow, List<StoredGlobalIndex>> change) {
-        var _ = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> {
+        try (var _ = services.locks().acquire(LockRequest.modification("collMod", namespace), operation)) {
             catalog.update(namespace, row -> {
                 if (!row.uuid().equals(collection.uuid()) || row.isUnsplittable()) {
                     throw ErrorCode.STALE_CONFIG.because(
                             "'%s' was resharded or dropped during the operation", namespace);
                 }
-                StoredGlobalIndex.checkSettled(row.document());
+                global(row).ifPresent(StoredGlobalIndex::checkModifiable);
                 return change.apply(row);
             });
-            return true;
-        });
+        }
     }
 }

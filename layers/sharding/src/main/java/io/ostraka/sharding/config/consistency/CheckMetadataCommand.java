@@ -15,8 +15,9 @@ import io.ostraka.sharding.consistency.Inconsistency;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.lock.LockTable;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 
 /**
  * Checks that a database's catalog is consistent and matches its shards.
@@ -42,8 +42,7 @@ import org.bson.BsonValue;
  * twice is; collections that are being resharded or moved as a whole are left out.
  */
 public final class CheckMetadataCommand {
-    /** How long it waits for changes of the database's collections. */
-    private static final long LOCK_MILLIS = 300_000;
+
     /** Between two looks: longer than shards mostly take to learn of a move's end. */
     private static final long PAUSE_NANOS = 200_000_000;
     /** Reported at the most: they must fit one reply. */
@@ -71,11 +70,10 @@ public final class CheckMetadataCommand {
     }
 
     private List<BsonDocument> found(CheckMetadataRequest request, Operation operation) {
-        return services.driver()
-                .whileStill(
-                        request.database(),
-                        operation.deadline().atMost(request.lockMillis().orElse(LOCK_MILLIS)),
-                        () -> look(request, operation));
+        Duration timeout = request.lockMillis().map(Duration::ofMillis).orElse(LockTable.TIMEOUT);
+        try (var _ = services.locks().acquire(LockRequest.metadataCheck(request.database()), operation, timeout)) {
+            return look(request, operation);
+        }
     }
 
     private BsonDocument run(CheckMetadataRequest request, Operation operation) {
@@ -98,16 +96,14 @@ public final class CheckMetadataCommand {
         for (ShardRow shard : services.catalog().shards()) {
             BsonDocument reply = services.shards()
                     .call(shard.id(), new LocalCatalogRequest(request.database()).toBson(), operation.deadline());
-            for (BsonValue collection : reply.getArray("collections")) {
-                local.add(LocalCollection.of(shard.id(), collection.asDocument()));
-            }
+            local.addAll(LocalCollection.parseReply(shard.id(), reply));
         }
         List<BsonDocument> collections = new ArrayList<>();
         Set<String> left = new HashSet<>();
         for (BsonDocument row : services.store().find(ClusterCatalog.COLLECTIONS, new BsonDocument())) {
             Namespace namespace = Namespace.parse(row.getString("_id").getValue());
             Optional<String> resharding = services.store()
-                    .get(CoordinatorDriver.COORDINATORS, Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
+                    .get(ClusterCatalog.COORDINATORS, Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
                     .map(stored -> ReshardCollection.of(stored).publicState());
             if (resharding.map(state -> !state.equals("retaining")).orElse(row.containsKey("reshardingFields"))) {
                 left.add(namespace.toString());

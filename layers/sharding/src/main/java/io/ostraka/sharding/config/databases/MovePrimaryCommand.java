@@ -54,7 +54,7 @@ public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand
             // An interrupted move may have committed. Until it ends, it would also move what the client creates next.
             MovePrimary same = new MovePrimary(request.database, named, named, false);
             if (services.driver().running(same.id()).equals(Optional.of(same.request()))) {
-                services.driver().awaitFinished(same.id(), operation.deadline());
+                services.driver().awaitFinished(same.id(), operation);
             }
             return RawDocument.of(new BsonDocument("primary", new BsonString(named.name())));
         }
@@ -63,7 +63,7 @@ public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand
                 "movePrimary.start",
                 request.database,
                 new BsonDocument("from", new BsonString(row.primary().name())).append("to", new BsonString(to.name())));
-        return RawDocument.of(services.driver()
-                .run(new MovePrimary(request.database, row.primary(), to, false), operation.deadline()));
+        return RawDocument.of(
+                services.driver().run(new MovePrimary(request.database, row.primary(), to, false), operation));
     }
 }

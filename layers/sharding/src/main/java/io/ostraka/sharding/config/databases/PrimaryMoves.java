@@ -8,16 +8,16 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
-import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.ddl.Coordinator;
-import io.ostraka.sharding.ddl.CoordinatorDriver;
-import io.ostraka.sharding.ddl.DropDatabase;
-import io.ostraka.sharding.ddl.Jobs;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
+import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply.Entry;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
 import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
@@ -29,12 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /**
  * The work of {@code movePrimary}. Each collection that is not sharded is tracked for the time of its move, as one chunk of
@@ -42,7 +38,7 @@ import org.bson.BsonValue;
  * one change of the catalog. Interrupted, it leaves everything readable and writable. Those that {@code moveCollection} has put on a
  * third shard stay there. Unique indexes cannot be made on a collection while it moves.
  */
-public final class PrimaryMoves implements Jobs {
+public final class PrimaryMoves {
     /** Rounds of looking for collections that were made while others moved. */
     private static final int ROUNDS_MAX = 10;
     /** Within which a shard answers one command. None of them waits for documents to be copied. */
@@ -52,16 +48,16 @@ public final class PrimaryMoves implements Jobs {
 
     private final ConfigServices services;
     private final ChunkMigrations moves;
-    private final Supplier<Operation> operations;
+    private final Operation operation;
 
-    /** @param operations lives as long as this process leads the config servers */
-    public PrimaryMoves(ConfigServices services, ChunkMigrations moves, Supplier<Operation> operations) {
+    /** Creates the step of one coordinator. A step-down kills {@code operation}. */
+    public PrimaryMoves(ConfigServices services, ChunkMigrations moves, Operation operation) {
         this.services = services;
         this.moves = moves;
-        this.operations = operations;
+        this.operation = operation;
     }
 
-    @Override
+    /** See {@link io.ostraka.sharding.ddl.DatabaseSteps#movePrimary}. */
     public void movePrimary(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
         try {
             move(database, asked, to, onlyFromThere);
@@ -76,9 +72,7 @@ public final class PrimaryMoves implements Jobs {
     }
 
     private void move(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
-        Operation operation = operations.get();
-        // A drop that resumed after a failover does not hold this operation's lock.
-        services.driver().awaitFinished(Coordinator.id(DropDatabase.TYPE, database), operation.deadline());
+
         ShardId now = primary(database);
         // Another move may have ended while this one waited for it.
         ShardId from = now.equals(to) ? asked : now;
@@ -92,29 +86,26 @@ public final class PrimaryMoves implements Jobs {
                 // An interrupted one may have left empty copies, or a change that was given up an empty collection:
                 // none of them was
                 // made since, and clients may have one of the name on the new primary.
-                dropEmptied(from, untracked(database, from, operation), operation);
-                dropStaleViews(database, from, Map.of(), operation);
+                dropEmptied(from, untracked(database, from));
+                dropStaleViews(database, from, Map.of());
             } else {
-                dropStaleViews(database, to, uuids(views(database, from, operation)), operation);
+                dropStaleViews(database, to, uuids(views(database, from)));
             }
-            Map<Namespace, UUID> moved = moveAll(database, from, to, operation);
-            List<BsonDocument> views = copyViews(database, from, to, operation);
-            // The commit untracks these collections, so no other DDL operation may be running on them.
-            List<String> names =
-                    moved.keySet().stream().map(Namespace::toString).toList();
-            boolean committed = services.driver().whileStill(names, operation.deadline(), () -> {
-                boolean done = commit(database, from, to, moved, views, operation);
-                if (done) {
-                    settle(from, to, moved, operation);
+            Map<Namespace, UUID> moved = moveAll(database, from, to);
+            List<Entry> views = copyViews(database, from, to);
+            boolean committed;
+            try (var _ = services.locks().acquire(LockRequest.movePrimaryCommit(database, moved.keySet()), operation)) {
+                committed = commit(database, from, to, moved, views);
+                if (committed) {
+                    settle(from, to, moved);
                 }
-                return done;
-            });
+            }
             if (!committed) {
                 continue;
             }
-            dropEmptied(from, uuids(views), operation);
-            boolean more = !untracked(database, from, operation).isEmpty()
-                    || !views(database, from, operation).isEmpty();
+            dropEmptied(from, uuids(views));
+            boolean more = !untracked(database, from).isEmpty()
+                    || !views(database, from).isEmpty();
             if (!more) {
                 return;
             }
@@ -130,13 +121,7 @@ public final class PrimaryMoves implements Jobs {
      *
      * @return false if something was created or a view has changed meanwhile, which must be moved first
      */
-    private boolean commit(
-            String database,
-            ShardId from,
-            ShardId to,
-            Map<Namespace, UUID> moved,
-            List<BsonDocument> views,
-            Operation operation) {
+    private boolean commit(String database, ShardId from, ShardId to, Map<Namespace, UUID> moved, List<Entry> views) {
         BsonDocument forget = new LeaveDatabaseRequest(database, Optional.empty()).toBson();
         BsonDocument leave =
                 new LeaveDatabaseRequest(database, Optional.of(row(database).version())).toBson();
@@ -144,20 +129,17 @@ public final class PrimaryMoves implements Jobs {
         // First here, where whoever leads the old primary asks, and then there, where it is known already.
         services.changes().close(database, true);
         try {
-            BsonDocument unusedClosed =
-                    services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
-            Set<BsonDocument> viewsNow = Set.copyOf(views(database, from, operation));
-            if (untracked(database, from, operation).isEmpty() && viewsNow.equals(Set.copyOf(views))) {
-                var _ = services.driver()
-                        .betweenMigrations(
-                                moved.keySet(), () -> services.changes().movePrimary(database, to, moved));
+            var _ = services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
+            Set<Entry> viewsNow = Set.copyOf(views(database, from));
+            if (untracked(database, from).isEmpty() && viewsNow.equals(Set.copyOf(views))) {
+                var _ = services.changes().movePrimary(database, to, moved);
                 done = true;
             }
         } finally {
             if (!done) {
                 services.changes().close(database, false);
             }
-            BsonDocument unusedOpened = call(from, forget, operation);
+            var _ = call(from, forget);
         }
         return done;
     }
@@ -173,71 +155,59 @@ public final class PrimaryMoves implements Jobs {
                         () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", database));
     }
 
-    /** The untracked collections of a database on a shard. */
-    private Map<Namespace, UUID> untracked(String database, ShardId shard, Operation operation) {
-        BsonDocument reply = call(shard, MoveCollectionCommands.untracked(services, database), operation);
-        Map<Namespace, UUID> found = new TreeMap<>();
-        reply.getArray("collections").forEach(each -> put(found, each.asDocument()));
-        return found;
+    private UntrackedReply list(String database, ShardId shard) {
+        return UntrackedReply.parse(call(shard, MoveCollectionCommands.untracked(services, database)));
     }
 
-    private static void put(Map<Namespace, UUID> all, BsonDocument row) {
-        all.put(
-                Namespace.parse(row.getString("ns").getValue()),
-                row.getBinary("uuid").asUuid());
+    private Map<Namespace, UUID> untracked(String database, ShardId shard) {
+        return uuids(list(database, shard).collections());
     }
 
-    private List<BsonDocument> views(String database, ShardId shard, Operation operation) {
-        BsonDocument reply = call(shard, MoveCollectionCommands.untracked(services, database), operation);
-        return reply.getArray("views").stream().map(BsonValue::asDocument).toList();
+    private List<Entry> views(String database, ShardId shard) {
+        return list(database, shard).views();
     }
 
-    private static Map<Namespace, UUID> uuids(List<BsonDocument> views) {
+    private static Map<Namespace, UUID> uuids(List<Entry> entries) {
         Map<Namespace, UUID> uuids = new TreeMap<>();
-        views.forEach(view -> put(uuids, view));
+        entries.forEach(entry -> uuids.put(entry.namespace(), entry.uuid()));
         return uuids;
     }
 
     /** Drops the views that an earlier attempt left on a shard, unless it is the primary. Clients may have changed or dropped them. */
-    private void dropStaleViews(String database, ShardId shard, Map<Namespace, UUID> keep, Operation operation) {
-        Map<Namespace, UUID> stale = uuids(views(database, shard, operation));
+    private void dropStaleViews(String database, ShardId shard, Map<Namespace, UUID> keep) {
+        Map<Namespace, UUID> stale = uuids(views(database, shard));
         keep.forEach(stale::remove);
         if (!stale.isEmpty()) {
             services.store().confirm(); // A deposed config server primary may not know the primary shard.
             if (!primary(database).equals(shard)) {
-                dropEmptied(shard, stale, operation);
+                dropEmptied(shard, stale);
             }
         }
     }
 
     /** Views have no documents: they are made anew, and dropped where they were when the database has moved. */
-    private List<BsonDocument> copyViews(String database, ShardId from, ShardId to, Operation operation) {
-        List<BsonDocument> copied = views(database, from, operation);
-        dropStaleViews(database, to, uuids(copied), operation);
-        for (BsonDocument view : copied) {
-            BsonDocument unused = call(
+    private List<Entry> copyViews(String database, ShardId from, ShardId to) {
+        List<Entry> copied = views(database, from);
+        dropStaleViews(database, to, uuids(copied));
+        for (Entry view : copied) {
+            var _ = call(
                     to,
                     new CreateCollectionRequest(
-                                    Namespace.parse(view.getString("ns").getValue()),
-                                    view.getBinary("uuid").asUuid(),
-                                    view.getDocument("options"),
-                                    new BsonArray(),
-                                    Optional.empty())
-                            .toBson(),
-                    operation);
+                                    view.namespace(), view.uuid(), view.options(), new BsonArray(), Optional.empty())
+                            .toBson());
         }
         return copied;
     }
 
     /** @return collections that are on the new primary by now, and need not be tracked there */
-    private Map<Namespace, UUID> moveAll(String database, ShardId from, ShardId to, Operation operation) {
-        for (Namespace namespace : untracked(database, from, operation).keySet()) {
-            track(namespace, from, operation);
+    private Map<Namespace, UUID> moveAll(String database, ShardId from, ShardId to) {
+        for (Namespace namespace : untracked(database, from).keySet()) {
+            track(namespace, from);
         }
         // A collection that is renamed during one pass is found by the next.
         for (int pass = 1; pass <= ROUNDS_MAX; pass++) {
             for (CollectionRow collection : unshardedOn(database, from)) {
-                migrate(collection, from, to, pass < ROUNDS_MAX, operation);
+                migrate(collection, from, to, pass == ROUNDS_MAX);
             }
             if (unshardedOn(database, from).isEmpty()) {
                 break;
@@ -245,16 +215,9 @@ public final class PrimaryMoves implements Jobs {
         }
         Map<Namespace, UUID> moved = new TreeMap<>();
         for (CollectionRow collection : services.catalog().collections(Optional.of(database))) {
-            awaitRenameTo(collection, operation);
-            if (isUnshardedOn(collection, to)) {
+            // A collection that moveCollection is taking elsewhere stays tracked.
+            if (isUnshardedOn(collection, to) && !Reshardings.isMarked(collection)) {
                 moved.put(collection.namespace(), collection.uuid());
-            }
-        }
-        // A former primary's migration may have committed without finishing. Untracking its collection now would leave
-        // the donor with a second, blocked copy.
-        for (MovePlan plan : services.plans().all()) {
-            if (moved.containsKey(plan.namespace())) {
-                var _ = operation.await(services.moves().run(plan));
             }
         }
         return moved;
@@ -276,45 +239,29 @@ public final class PrimaryMoves implements Jobs {
                 .isPresent();
     }
 
-    /** @param mayDefer whether a later pass can repeat a migration that another DDL operation aborts */
-    private void migrate(CollectionRow collection, ShardId from, ShardId to, boolean mayDefer, Operation operation) {
-        awaitRenameTo(collection, operation);
+    /** Leaves a collection to the next pass if a DDL operation aborts its migration or replaces it. */
+    private void migrate(CollectionRow collection, ShardId from, ShardId to, boolean lastPass) {
         if (!isUnshardedOn(collection, from)) {
             return;
         }
         Namespace namespace = collection.namespace();
+        ShardKey key = MoveCollectionCommands.ID;
         try {
-            moves.moveWhenFree(
-                    namespace,
-                    MoveCollectionCommands.ID.lowestBound(),
-                    MoveCollectionCommands.ID.highestBound(),
-                    to,
-                    true,
-                    operation);
+            if (lastPass) {
+                moves.move(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+            } else {
+                var _ = moves.moveUnlessDdl(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+            }
         } catch (CommandException failed) {
             operation.checkAlive();
-            if (!mayDefer || failed.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS) {
-                throw failed;
-            }
-            if (services.driver().isChanging(namespace)) {
-                var _ = services.driver().whileStill(namespace.toString(), operation.deadline(), () -> true);
-            } else if (isUnshardedOn(collection, from) || isUnshardedOn(collection, to)) {
+            boolean unchanged = isUnshardedOn(collection, from) || isUnshardedOn(collection, to);
+            if (lastPass || (unchanged && failed.code() != CONFLICTING_OPERATION_IN_PROGRESS)) {
                 throw failed;
             }
         }
     }
 
-    /** A collection must stay tracked until its shard has renamed it. Otherwise a write would create another in its place. */
-    private void awaitRenameTo(CollectionRow collection, Operation operation) {
-        BsonDocument filter = new BsonDocument(
-                        "to", new BsonString(collection.namespace().toString()))
-                .append("uuid", new BsonBinary(collection.uuid()));
-        for (BsonDocument rename : services.store().find(CoordinatorDriver.COORDINATORS, filter)) {
-            services.driver().awaitFinished(rename.getDocument("_id"), operation.deadline());
-        }
-    }
-
-    private void track(Namespace namespace, ShardId from, Operation operation) {
+    private void track(Namespace namespace, ShardId from) {
         try {
             MoveCollectionCommands.track(services, namespace, from, operation);
         } catch (CommandException failed) {
@@ -329,22 +276,22 @@ public final class PrimaryMoves implements Jobs {
     }
 
     /** Both shards learn that the collections are tracked no more, and the old primary drops what it has of them. */
-    private void settle(ShardId from, ShardId to, Map<Namespace, UUID> moved, Operation operation) {
+    private void settle(ShardId from, ShardId to, Map<Namespace, UUID> moved) {
         for (Namespace namespace : moved.keySet()) {
-            BsonDocument unusedRefreshed = call(to, new RefreshPlacementRequest(namespace, true).toBson(), operation);
+            var _ = call(to, new RefreshPlacementRequest(namespace, true).toBson());
         }
-        dropEmptied(from, moved, operation);
+        dropEmptied(from, moved);
     }
 
     /** Bounded: what a shard does not do in time is asked for again with the whole move, which is done in steps that may be repeated. */
-    private BsonDocument call(ShardId shard, BsonDocument command, Operation operation) {
+    private BsonDocument call(ShardId shard, BsonDocument command) {
         return services.shards().call(shard, command, operation.deadline().atMost(CALL_MILLIS));
     }
 
     /** @param emptied by name and UUID: others may have been made under these names since */
-    private void dropEmptied(ShardId shard, Map<Namespace, UUID> emptied, Operation operation) {
+    private void dropEmptied(ShardId shard, Map<Namespace, UUID> emptied) {
         emptied.forEach((namespace, uuid) -> {
-            BsonDocument unused = call(shard, new DropEmptiedRequest(namespace, uuid).toBson(), operation);
+            var _ = call(shard, new DropEmptiedRequest(namespace, uuid).toBson());
         });
     }
 }

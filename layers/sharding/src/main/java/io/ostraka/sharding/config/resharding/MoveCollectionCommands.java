@@ -23,6 +23,7 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
+import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
 import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
 import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Comparator;
@@ -143,8 +144,7 @@ public final class MoveCollectionCommands {
                     "'%s' is not on its database's primary shard '%s'; move it there with moveCollection first",
                     namespace, primary.get());
         }
-        return services.driver()
-                .run(new UntrackCollection(namespace, row.get().uuid(), primary.get()), operation.deadline());
+        return services.driver().run(new UntrackCollection(namespace, row.get().uuid(), primary.get()), operation);
     }
 
     private CollectionRow tracked(Namespace namespace, Operation operation) {
@@ -169,13 +169,14 @@ public final class MoveCollectionCommands {
 
     /** Begins to track a collection that exists on a shard as one that is never split. */
     public static void track(ConfigServices services, Namespace namespace, ShardId shard, Operation operation) {
-        BsonDocument there =
-                services.shards().call(shard, untracked(services, namespace.database()), operation.deadline());
-        if (names(there, "views", namespace)) {
+        UntrackedReply there = UntrackedReply.parse(
+                services.shards().call(shard, untracked(services, namespace.database()), operation.deadline()));
+        if (there.views().stream().anyMatch(view -> view.namespace().equals(namespace))) {
             throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
                     "Cannot move view '%s'. Views move with their database; use movePrimary.", namespace);
         }
-        if (!names(there, "collections", namespace)) {
+        if (there.collections().stream()
+                .noneMatch(collection -> collection.namespace().equals(namespace))) {
             throw NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);
         }
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
@@ -188,7 +189,7 @@ public final class MoveCollectionCommands {
                 services.ids().objectId(),
                 services.store().tick(),
                 services.clock().wallMillis()));
-        BsonDocument unused = services.driver().run(coordinator, operation.deadline());
+        BsonDocument unused = services.driver().run(coordinator, operation);
     }
 
     /** Asks a shard for what it has of a database that the catalog does not know. */
@@ -197,12 +198,6 @@ public final class MoveCollectionCommands {
                 .map(row -> row.namespace().toString())
                 .toList();
         return new UntrackedRequest(database, tracked).toBson();
-    }
-
-    private static boolean names(BsonDocument there, String kind, Namespace namespace) {
-        return there.getArray(kind).stream()
-                .anyMatch(each -> new BsonString(namespace.toString())
-                        .equals(each.asDocument().get("ns")));
     }
 
     private BsonDocument unshard(Request request, Operation operation) {

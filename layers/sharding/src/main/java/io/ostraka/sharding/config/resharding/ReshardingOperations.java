@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -20,21 +19,17 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs operations that replace a collection with a copy: resharding, moving and unsharding. Only one runs per
  * collection; an identical request waits for it.
  */
 public final class ReshardingOperations {
-    private static final Logger LOG = LoggerFactory.getLogger(ReshardingOperations.class);
 
     /**
      * What a copy will be like.
@@ -94,7 +89,7 @@ public final class ReshardingOperations {
         return Optional.of(
                 row.flatMap(RetainedLayout::of).isPresent()
                         ? new BsonDocument()
-                        : services.driver().await(result.get(), operation.deadline()));
+                        : services.driver().await(result.get(), operation));
     }
 
     /**
@@ -125,7 +120,7 @@ public final class ReshardingOperations {
     }
 
     BsonDocument run(ReshardPlan plan, BsonDocument body, Operation operation) {
-        services.awaitShape(plan.namespace(), operation);
+
         // A resharding may have started during the sampling.
         Optional<BsonDocument> same = joined(plan.namespace(), body, operation);
         if (same.isPresent()) {
@@ -133,7 +128,7 @@ public final class ReshardingOperations {
         }
         List<ShardId> shards =
                 services.catalog().shards().stream().map(ShardRow::id).toList();
-        return services.driver().run(new ReshardCollection(body, plan, shards), operation.deadline());
+        return services.driver().run(new ReshardCollection(body, plan, shards), operation);
     }
 
     /** Starts the critical section after the clone, even if recipients are behind. @throws CommandException 339, 340 */
@@ -145,11 +140,15 @@ public final class ReshardingOperations {
     void abort(Namespace namespace, Purpose purpose, Operation operation) {
         Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id(namespace));
         ask(namespace, purpose, Reshardings.Ask.ABORT);
+        Optional<CompletableFuture<BsonDocument>> aborting =
+                result.or(() -> services.driver().resultOf(id(namespace)));
+        if (aborting.isEmpty()) {
+            return;
+        }
         try {
-            var _ = result.isPresent()
-                    ? services.driver().await(result.get(), operation.deadline())
-                    : services.driver().join(id(namespace), operation.deadline());
+            var _ = services.driver().await(aborting.get(), operation);
         } catch (CommandException ended) {
+            operation.checkAlive();
             if (ended.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
                 throw ended;
             }
@@ -203,33 +202,5 @@ public final class ReshardingOperations {
                     namespace);
         }
         services.reshardings().unmark(namespace);
-    }
-
-    /**
-     * Before a collection is dropped or renamed: no copy of it runs any more, and no index of it is being built. What cannot be
-     * aborted is waited for.
-     */
-    public void endBefore(Namespace namespace, Operation operation) {
-        boolean unusedBuild = services.driver().abortBuild(namespace, Optional.empty(), operation.deadline());
-        for (var result = services.driver().resultOf(id(namespace));
-                result.isPresent();
-                result = services.driver().resultOf(id(namespace))) {
-            try {
-                services.reshardings().ask(namespace, EnumSet.allOf(Purpose.class), Reshardings.Ask.ABORT);
-            } catch (CommandException committed) {
-                LOG.debug("{}", committed.getMessage());
-            }
-            try {
-                var _ = services.driver().await(result.get(), operation.deadline());
-            } catch (CommandException ended) {
-                operation.checkAlive();
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_045,
-                        "Resharding or moving {namespace} stopped: {reason}",
-                        namespace,
-                        ended.getMessage());
-            }
-        }
     }
 }

@@ -109,7 +109,7 @@ final class ReversibleResharding {
                 if (retained) {
                     services.reshardings().ask(namespace, Set.of(ReshardPlan.Purpose.REVERT), ask);
                 }
-                var _ = services.driver().await(result.get(), operation.deadline());
+                var _ = services.driver().await(result.get(), operation);
             } catch (CommandException e) {
                 operation.checkAlive();
                 // The failure of another client's revert does not answer a request that is still pending.

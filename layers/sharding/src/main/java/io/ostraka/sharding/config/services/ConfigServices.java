@@ -2,7 +2,6 @@ package io.ostraka.sharding.config.services;
 
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -15,6 +14,8 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.lock.LockTable;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
 import java.util.Optional;
@@ -41,12 +42,9 @@ public record ConfigServices(
         Direct direct,
         Clock clock,
         Ids ids) {
-    /** How long a move or a copy of a collection waits for a change of its indexes or options; after it, it is refused. */
-    private static final long SHAPE_MILLIS = 10_000;
 
-    /** Waits for a change of a collection's indexes or options, during which its chunks stay where they are. */
-    public void awaitShape(Namespace namespace, Operation operation) {
-        driver.awaitShape(namespace, operation.deadline().atMost(SHAPE_MILLIS));
+    public LockTable locks() {
+        return catalog.locks();
     }
 
     /** Returns a database, creating it if needed. Waits for an unfinished drop, which would remove the new data too. */
@@ -59,14 +57,14 @@ public record ConfigServices(
             if (database.isPresent()) {
                 return database.get();
             }
-            driver.unfinishedDrop(name).ifPresent(drop -> driver.awaitFinished(drop, operation.deadline()));
+            driver.unfinishedDrop(name).ifPresent(drop -> driver.awaitFinished(drop, operation));
             operation.checkAlive();
         }
     }
 
     /** Runs a change of the shards or their zones while no other one runs. Not reentrant. */
     public <T> T withShardsLocked(Operation operation, Supplier<T> change) {
-        return driver.whileStill(CoordinatorDriver.SHARDS_LOCK, operation.deadline(), change);
+        return locks().with(LockRequest.topologyChange(operation.command()), operation, change);
     }
 
     /** Notes an act in {@code config.changelog} that changes no row with it. */

@@ -8,8 +8,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.protocol.DdlReplies.HashVersionReply;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
-import org.bson.BsonDocument;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Chooses the hash function of a new shard key. */
@@ -31,21 +32,18 @@ public final class HashSelection {
             return key;
         }
         try {
-            BsonDocument reply =
-                    services.shards().call(owner, new HashVersionRequest(namespace).toBson(), operation.deadline());
-            if (HashVersion.read(reply)
-                            .forIndex()
-                            .compareTo(forCopy(services, key).hashVersion())
-                    > 0) {
+            Optional<HashVersion> inUse = HashVersionReply.parse(services.shards()
+                            .call(owner, new HashVersionRequest(namespace).toBson(), operation.deadline()))
+                    .inUse()
+                    .map(HashVersion::forIndex);
+            if (inUse.orElse(HashVersion.V1).compareTo(forCopy(services, key).hashVersion()) > 0) {
                 throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                         "Cannot shard '%s' by %s: its hashed index uses a newer data format than the cluster. Finish the upgrade with setFeatureCompatibilityVersion.",
                         namespace, key);
             }
-            return reply.containsKey("inUse")
-                    ? key.withHashVersion(HashVersion.read(reply)
-                            .forIndex()
-                            .forShardKey(services.store().formatVersion()))
-                    : forCopy(services, key);
+            return inUse.map(version -> key.withHashVersion(
+                            version.forShardKey(services.store().formatVersion())))
+                    .orElseGet(() -> forCopy(services, key));
         } catch (CommandException e) {
             if (e.code() != ErrorCode.COMMAND_NOT_FOUND) {
                 throw e;

@@ -12,6 +12,7 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.MovePlans;
+import io.ostraka.sharding.protocol.MigrationReplies.MoveRangeReply;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.Interruptions;
@@ -139,9 +140,9 @@ public final class MigrationRunner implements AutoCloseable {
         String reason = "";
         BsonDocument details = new BsonDocument();
         try {
-            BsonDocument reply = shards.call(plan.from(), command, Deadline.never(clock));
-            reason = reply.getString("reason", new BsonString("")).getValue();
-            details.putAll(reply.getDocument("steps", new BsonDocument()));
+            MoveRangeReply reply = MoveRangeReply.parse(shards.call(plan.from(), command, Deadline.never(clock)));
+            reason = reply.reason();
+            details.putAll(reply.steps());
         } catch (CommandException e) {
             if (e.code().kind() != ErrorCode.Kind.USER) {
                 throw e;

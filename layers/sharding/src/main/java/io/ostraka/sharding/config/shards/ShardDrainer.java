@@ -17,8 +17,11 @@ import io.ostraka.sharding.config.balancer.MigrationBlocker;
 import io.ostraka.sharding.config.balancer.MigrationBlockers;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
+import io.ostraka.sharding.protocol.MigrationReplies.CleanUpReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +38,8 @@ public final class ShardDrainer {
     private static final String NOTE =
             "The balancer migrates all data. Databases in dbsToMove are moved last; use movePrimary "
                     + "to move them sooner.";
+
+    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(50);
 
     private final ConfigServices services;
     private final MigrationBlockers blockers;
@@ -156,10 +161,7 @@ public final class ShardDrainer {
     /** Looks at the catalog, and asks the shard itself when nothing is left there by it. */
     Left left(ShardId id, Operation operation) {
         // Counted first, so that the catalog shows the result of an operation that ends meanwhile.
-        long placing = services.driver().countRequiring(id);
-        long underway = services.plans().all().stream()
-                .filter(plan -> plan.from().equals(id) || plan.to().equals(id))
-                .count();
+        long moves = services.locks().countUsing(id);
         long chunks = 0;
         long jumbo = 0;
         List<String> collections = new ArrayList<>();
@@ -183,17 +185,18 @@ public final class ShardDrainer {
                 .append("dbs", new BsonInt64(databases.size()))
                 .append("jumboChunks", new BsonInt64(jumbo))
                 .append("collectionsToMove", new BsonInt64(collections.size()))
-                .append("moves", new BsonInt64(underway + placing));
+                .append("moves", new BsonInt64(moves));
         Left left = new Left(remaining, databases, collections);
         if (left.isNothing()) {
             // Cursors keep what they read, so what is left behind can go at once.
-            BsonDocument cleaned = services.shards().call(id, new CleanUpRequest().toBson(), operation.deadline());
+            CleanUpReply cleaned =
+                    CleanUpReply.parse(services.shards().call(id, new CleanUpRequest().toBson(), operation.deadline()));
             remaining
-                    .append(CLEANING, cleaned.get("pending"))
-                    .append("preparedTransactions", cleaned.get("preparedTransactions"))
-                    // Prepared participants depend on these. A shard of an older release coordinates nothing.
-                    .append("commitDecisions", cleaned.get("commitDecisions", new BsonInt64(0)))
-                    .append("reshardings", cleaned.get("reshardings"));
+                    .append(CLEANING, new BsonInt64(cleaned.ranges()))
+                    .append("preparedTransactions", new BsonInt64(cleaned.preparedTransactions()))
+                    // Prepared participants depend on these.
+                    .append("commitDecisions", new BsonInt64(cleaned.commitDecisions()))
+                    .append("reshardings", new BsonInt64(cleaned.reshardings()));
         }
         return left;
     }
@@ -211,10 +214,24 @@ public final class ShardDrainer {
         checkDraining(id);
         // The first check runs without the lock, which an unreachable shard needs to report a new address.
         Left left = left(id, operation);
-        return left.isNothing()
-                ? services.withShardsLocked(
-                        operation, () -> services.plans().whileRemoving(id, () -> removeIfDrained(id, operation)))
-                : left;
+        while (left.isNothing()) {
+            Optional<Left> result = services.withShardsLocked(
+                    operation,
+                    () -> services.locks()
+                            .tryAcquire(LockRequest.shardRemoval(id))
+                            .map(ticket -> {
+                                try (ticket) {
+                                    return removeIfDrained(id, operation);
+                                }
+                            }));
+            if (result.isPresent()) {
+                return result.get();
+            }
+            // An operation has just requested the shard. It is counted once it has its locks.
+            operation.sleep(LOCK_RETRY_DELAY);
+            left = left(id, operation);
+        }
+        return left;
     }
 
     private Left removeIfDrained(ShardId id, Operation operation) {
