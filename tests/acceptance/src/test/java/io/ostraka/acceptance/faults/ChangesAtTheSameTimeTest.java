@@ -15,6 +15,7 @@ import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.RenameCollectionOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ChangesAtTheSameTimeTest {
     private static final String DATABASE = "changes";
     private static final List<String> NAMES = List.of("c0", "c1", "c2");
-    private static final long SECONDS = 8;
+    private static final long SECONDS = TestSize.of(3, 8);
     /** {@code shardCollection}: 23 it is sharded in another way, 72 documents without an index for the key. */
     private static final Set<Integer> EXPECTED_OF_SHARDING = Set.of(23, 72);
     /**
@@ -254,7 +255,7 @@ class ChangesAtTheSameTimeTest {
 
     @Test
     void twoRoutersShardTheSameCollectionAtOnce() throws Exception {
-        for (int round = 0; round < 10; round++) {
+        for (int round = 0; round < TestSize.of(3, 10); round++) {
             String name = "same" + round;
             CountDownLatch go = new CountDownLatch(1);
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -301,7 +302,7 @@ class ChangesAtTheSameTimeTest {
     /** Somebody makes the target just while another collection is about to get its name: one of them is told. */
     @Test
     void nothingWrittenIsLostToARename() throws Exception {
-        for (int round = 0; round < 40; round++) {
+        for (int round = 0; round < TestSize.of(10, 40); round++) {
             String target = "target" + round;
             assertThat(admin(first, shard("source", 1))).isNotNull();
             assertThat(collection(first, "source").insertOne(new Document("k", 1).append("renamed", true)))
@@ -344,7 +345,7 @@ class ChangesAtTheSameTimeTest {
     /** A collection is dropped and made again while it is being sharded: the answer is one that a client can use. */
     @Test
     void shardingWhatIsBeingDroppedSucceedsOrSaysWhy() throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TestSize.of(1, 3));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> droppers = new ArrayList<>();
             for (int i = 0; i < 2; i++) {

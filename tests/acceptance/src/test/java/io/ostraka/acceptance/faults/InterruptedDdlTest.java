@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.AsCluster;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.command.request.cluster.CatalogRequests.LeaseTemporaryRequest;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.output.OutCollection;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long DDL operations finish or roll back when their collection changes or their caller gives up. */
@@ -205,7 +208,7 @@ class InterruptedDdlTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"untracked", "moved", "sharded"})
+    @MethodSource("outTargets")
     void outDoesNotUndoAChangeOfItsTarget(String target) {
         fill("source", 100, 1);
         fill("c", 1, 1);
@@ -223,6 +226,10 @@ class InterruptedDdlTest {
             assertThat(code).isIn(125, 12587, 0);
             assertThat(indexes("c")).contains("tags");
         }
+    }
+
+    static Stream<String> outTargets() {
+        return Stream.of("moved", "untracked", "sharded").limit(TestSize.of(1, 3));
     }
 
     @Test

@@ -14,6 +14,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Sorts;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A whole cluster is killed during inserts three times: at any moment, in the middle of a move, in the middle of a
- * split. This process keeps what was acknowledged.
+ * A whole cluster is killed during inserts: in the middle of a migration, and in the long suite also at any moment and in the
+ * middle of a split. This process keeps what was acknowledged.
  */
 class KilledClusterTest {
     private static final int WRITERS = 3;
@@ -85,7 +86,7 @@ class KilledClusterTest {
                 client.getDatabase("admin").runCommand(new Document("balancerStop", 1).append("maxTimeMS", 30_000));
                 client.getDatabase("kill").getCollection("things").createIndex(Indexes.ascending("r"));
             }
-            for (Moment moment : Moment.values()) {
+            for (Moment moment : List.of(Moment.values()).subList(0, TestSize.of(1, Moment.values().length))) {
                 killDuring(cluster, moment, random);
                 cluster = start();
                 try (MongoClient client = client()) {
@@ -99,8 +100,8 @@ class KilledClusterTest {
     }
 
     private enum Moment {
-        INSERTS,
         MOVE,
+        INSERTS,
         SPLIT
     }
 

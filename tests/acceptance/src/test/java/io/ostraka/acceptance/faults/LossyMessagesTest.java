@@ -51,7 +51,7 @@ class LossyMessagesTest {
 
     @Test
     void nothingIsLostOrDoneTwice() throws IOException {
-        run(12, seed -> new Chunks(SHARDED, seed));
+        run(TestSize.of(6, 12), seed -> new Chunks(SHARDED, seed));
     }
 
     @Test

@@ -103,7 +103,7 @@ class NamespaceIsolationTest {
             Collections.shuffle(cases, random);
             cases.removeIf(each -> !(endpoint + " " + each).matches(System.getProperty("ostraka.case", ".*")));
             cases.stream()
-                    .limit(TestSize.of(endpoint == Endpoint.MEMBER ? 150 : 25, Integer.MAX_VALUE))
+                    .limit(TestSize.of(endpoint == Endpoint.MEMBER ? 60 : 10, Integer.MAX_VALUE))
                     .forEach(this::check);
             assertThat(failures).as("seed %d", seed).isEmpty();
         }

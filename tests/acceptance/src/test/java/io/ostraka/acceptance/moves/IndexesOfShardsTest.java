@@ -14,6 +14,7 @@ import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.InsertManyOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -246,7 +247,7 @@ class IndexesOfShardsTest {
         things.insertMany(IntStream.range(0, 500)
                 .mapToObj(i -> new Document("k", i % 20).append("f0", i))
                 .toList());
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TestSize.of(2, 5));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
             for (int i = 0; i < 6; i++) {

@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class MissingKeyMigrationTest {
     private static final int KEYED = 100;
     private static final int WRITERS = 3;
-    private static final int MIGRATIONS = 40;
+    private static final int MIGRATIONS = TestSize.of(12, 40);
 
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

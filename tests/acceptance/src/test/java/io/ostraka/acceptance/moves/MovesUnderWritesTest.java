@@ -11,6 +11,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
@@ -37,9 +38,9 @@ import org.junit.jupiter.api.Timeout;
  */
 class MovesUnderWritesTest {
     private static final int STABLE = 4_000;
-    private static final int MOVES = 24;
-    private static final int SPLITS = 24;
-    private static final int SCANS = 54;
+    private static final int MOVES = TestSize.of(9, 24);
+    private static final int SPLITS = MOVES;
+    private static final int SCANS = TestSize.of(18, 54);
 
     private final long seed = System.nanoTime();
     /** Documents of the writer: acknowledged as inserted, and not yet asked to be deleted. */
@@ -154,7 +155,7 @@ class MovesUnderWritesTest {
                     .append("to", to));
             moved.incrementAndGet();
         }
-        assertThat(bounds).hasSizeGreaterThanOrEqualTo(20);
+        assertThat(bounds).hasSizeGreaterThanOrEqualTo(SPLITS * 5 / 6);
     }
 
     private static Document chunkOf(MongoClient client, int key) {

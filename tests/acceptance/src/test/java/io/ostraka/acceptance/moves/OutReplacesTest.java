@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutReplacesTest {
     private static final int DOCUMENTS = 500;
-    private static final int ROUNDS = 10;
+    private static final int ROUNDS = TestSize.of(3, 10);
 
     @Test
     void oneMomentToTheNext(SharedCluster shared) throws Exception {

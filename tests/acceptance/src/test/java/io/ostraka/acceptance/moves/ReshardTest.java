@@ -15,6 +15,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReshardTest {
-    private static final int STABLE = 3_000;
+    private static final int STABLE = TestSize.of(1_000, 3_000);
 
     private final long seed = System.nanoTime();
 
@@ -346,7 +347,7 @@ class ReshardTest {
     @Test
     void anIndexIsRefusedOrStays(SharedCluster shared) {
         MongoClient client = shared.client();
-        MongoCollection<Document> things = spread(client, "indexed", 6_000);
+        MongoCollection<Document> things = spread(client, "indexed", 2 * STABLE);
         Set<String> made = new HashSet<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             CompletableFuture<Document> resharding = CompletableFuture.supplyAsync(

@@ -71,7 +71,7 @@ class ReshardingFailoverTest {
         }
         Collections.shuffle(faults, random);
         simulate(() -> faults.stream()
-                .limit(TestSize.of(10, faults.size()))
+                .limit(TestSize.of(5, faults.size()))
                 .forEach(fault -> assertThatCode(() -> survive(fault))
                         .as("%s, seed %d", fault, seed)
                         .doesNotThrowAnyException()));

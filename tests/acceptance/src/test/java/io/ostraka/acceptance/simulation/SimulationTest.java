@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Thousands of short lives of a cluster: its programs as they are, on threads, a clock, a network and replica sets that a seed
@@ -26,7 +27,7 @@ class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
     private static final int LIVES = 10;
 
-    private static final int WORLDS = 4;
+    private static final int WORLDS = TestSize.of(1, 4);
     private static final int WORLDS_LONG = 1_000;
     /** Until it must have been found; mostly it is in the first few. */
     private static final int WORLDS_OF_A_MUTANT = 100;
@@ -34,10 +35,14 @@ class SimulationTest {
     private static final int WORLDS_OF_CHANGES = 10;
     private static final int WORLDS_OF_MOVED_DATABASES = TestSize.of(1, 5);
 
+    /** The runs per world of the slowest scenarios. */
+    private static final int SLOW_RUNS = TestSize.of(4, LIVES);
+
     private static final double LOSES = 0.02;
     private static final double DELAYS = 0.05;
 
     private int shards = 2;
+    private int runsPerWorld = LIVES;
     private final AtomicInteger commits = new AtomicInteger();
     private final AtomicInteger moves = new AtomicInteger();
     private final AtomicInteger reshardings = new AtomicInteger();
@@ -64,15 +69,21 @@ class SimulationTest {
 
     /** The same in a few lives, each of which once ended with something lost or left. */
     @ParameterizedTest
-    @ValueSource(longs = {14_279_319_669_316L, 14_906_741_712_077L, 16_240_097_880_967L})
+    @MethodSource("regressionSeeds")
     void changesOfACollectionLeaveNothingBehind(long seed) {
         live(seed, Mutant.NONE, this::change);
         assertThat(lives).hasValue(LIVES);
     }
 
+    static LongStream regressionSeeds() {
+        return LongStream.of(14_279_319_669_316L, 14_906_741_712_077L, 16_240_097_880_967L)
+                .limit(TestSize.of(1, 3));
+    }
+
     /** What is written to a new collection is there, also if its database gets another primary shard in that moment. */
     @Test
     void collectionsMadeWhileTheirDatabaseMovesStay() throws IOException {
+        runsPerWorld = SLOW_RUNS;
         run(WORLDS_OF_MOVED_DATABASES, this::moveDatabase);
     }
 
@@ -84,11 +95,12 @@ class SimulationTest {
 
     @Test
     void transactionsAcrossShardsAreAtomicAndIsolated() throws IOException {
-        runTransactions(Integer.getInteger("simulation.worlds", 2));
+        runTransactions(Integer.getInteger("simulation.worlds", TestSize.of(1, 2)));
     }
 
     @Test
     void aSeedReplaysExactly() {
+        runsPerWorld = SLOW_RUNS;
         shards = 3;
         for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 20)); seed++) {
             Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
@@ -101,6 +113,7 @@ class SimulationTest {
 
     /** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
     @Test
+    @Tag("long")
     void aRetriedUpsertThatChangesTheShardKeyInsertsOnce() {
         shards = 3;
         live(8_094_949_617_074L, Mutant.NONE, this::transact);
@@ -115,6 +128,7 @@ class SimulationTest {
 
     @Test
     void aGlobalIndexStaysExact() throws IOException {
+        runsPerWorld = SLOW_RUNS;
         shards = 3;
         run(Integer.getInteger("simulation.worlds", TestSize.of(1, 200)), (world, seed, number) -> {
             new GlobalIndexScenario(world, seed, number).run();
@@ -213,7 +227,7 @@ class SimulationTest {
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
                 try (World world = new World(scheduler, random, network, folder.path(), resources, mutant, shards)) {
-                    for (int i = 0; i < LIVES; i++) {
+                    for (int i = 0; i < runsPerWorld; i++) {
                         try {
                             life.live(world, random.nextLong(), i);
                         } catch (RuntimeException | Error e) {
