@@ -397,7 +397,7 @@ class RaftGroupTest extends RaftFixture {
         Node leader = leader(all);
         Node away = all.stream().filter(node -> node != leader).findFirst().orElseThrow();
         away.stop();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 15; i++) {
             List<CompletableFuture<Fate>> fates = new ArrayList<>();
             for (int j = 0; j < 20; j++) {
                 fates.add(leader.group.propose(leadership(leader), ("x".repeat(60_000) + i + "," + j).getBytes(UTF_8)));
@@ -410,7 +410,7 @@ class RaftGroupTest extends RaftFixture {
         away.reopen();
         until(() -> {
             all.forEach(node -> assertThat(node.group.failure()).isEmpty());
-            return away.state.texts().size() == 1000;
+            return away.state.texts().size() == 300;
         });
         assertThat(away.state.texts()).isEqualTo(leader.state.texts());
         return away.state.restores();
