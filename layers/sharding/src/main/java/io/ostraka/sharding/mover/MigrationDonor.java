@@ -233,13 +233,13 @@ final class MigrationDonor {
                         evaluation -> {
                             check(evaluation);
                             BsonDocument row = MoveRows.of(plan.id(), plan.namespace(), plan.uuid(), range)
-                                    .append(
-                                            MoveRows.BOUNDS,
-                                            new BsonDocument("min", plan.min()).append("max", plan.max()))
                                     .append("state", MigrationDonorState.FOLLOWING.toBson())
                                     .append(
                                             "t0",
                                             new BsonInt64(evaluation.view().time()));
+                            if (range.min().length + range.max().length <= MoveRows.MAX_SHOWN_BOUNDS_BYTES) {
+                                row.put(MoveRows.BOUNDS, new BsonDocument("min", plan.min()).append("max", plan.max()));
+                            }
                             evaluation.put(MoveRows.DONATIONS, row);
                             return row;
                         });

@@ -22,6 +22,9 @@ public final class MoveRows {
     /** The bounds as documents, for people. Tasks of earlier releases and of aborted migrations lack them. */
     public static final String BOUNDS = "range";
 
+    /** A second copy of larger bounds might not fit in the document. */
+    public static final int MAX_SHOWN_BOUNDS_BYTES = 1 << 20;
+
     private MoveRows() {}
 
     /** Returns the range deletion task for a migration. It repeats some fields under the names that MongoDB's tools read. */
