@@ -111,6 +111,7 @@
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -141,7 +142,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FormatStringAnnotation -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -1,5 +1,6 @@
 package io.ostraka.core.error;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
@@ -734,9 +735,10 @@ public enum ErrorCode {
     /**
      * The exception for this error.
      *
-     * @param reason what is wrong and what the user can do, a {@link String#format} pattern if there are arguments
+     * @param reason what is wrong and what the user can do, a {@link String#format} pattern
      * @param arguments the pattern's arguments
      */
+    @FormatMethod
     public CommandException because(String reason, Object... arguments) {
         return new CommandException(this, format(reason, arguments));
     }
@@ -745,6 +747,7 @@ public enum ErrorCode {
      * Creates an error with one of MongoDB's unnamed codes, reported as {@code Location<number>}. Use it for codes that
      * no caller needs to recognize.
      */
+    @FormatMethod
     public static CommandException location(int number, String reason, Object... arguments) {
         return new CommandException(of(number).orElse(LOCATION), number, format(reason, arguments));
     }
@@ -753,6 +756,6 @@ public enum ErrorCode {
         Object[] shortened = Arrays.stream(arguments)
                 .map(each -> each instanceof BsonValue value ? MessageJson.ofValue(value) : each)
                 .toArray();
-        return arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, shortened);
+        return String.format(Locale.ROOT, reason, shortened);
     }
 }

@@ -33,7 +33,7 @@ public final class DateFormat {
     public static void check(String pattern) {
         for (int i = pattern.indexOf('%'); i >= 0; i = pattern.indexOf('%', i + 2)) {
             if (i + 1 == pattern.length()) {
-                throw DATE_FORMAT_ENDS_IN_PERCENT.because("Unmatched '%' at end of format string");
+                throw DATE_FORMAT_ENDS_IN_PERCENT.because("Unmatched '%%' at end of format string");
             }
             if ("%YmdHMSLjwuUVGbBzZ".indexOf(pattern.charAt(i + 1)) < 0) {
                 throw DATE_FORMAT_INVALID.because(

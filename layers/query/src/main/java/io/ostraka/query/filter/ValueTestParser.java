@@ -246,7 +246,7 @@ public final class ValueTestParser {
         BsonArray parts = argument.asArray();
         if (parts.size() != 2) {
             throw BAD_VALUE.because(
-                    parts.size() < 2 ? "malformed mod, not enough elements" : "malformed mod, too many elements");
+                    "%s", parts.size() < 2 ? "malformed mod, not enough elements" : "malformed mod, too many elements");
         }
         for (BsonValue part : parts) {
             if (!Values.isNumber(part)

@@ -124,11 +124,9 @@ public final class SchemaParser {
         schema.forEach((name, argument) -> {
             Keyword keyword = TABLE.get(name);
             if (keyword == null) {
-                throw FAILED_TO_PARSE.because(
-                        UNSUPPORTED.contains(name)
-                                ? "$jsonSchema keyword '%s' is not currently supported"
-                                : "Unknown $jsonSchema keyword: %s",
-                        name);
+                throw UNSUPPORTED.contains(name)
+                        ? FAILED_TO_PARSE.because("$jsonSchema keyword '%s' is not currently supported", name)
+                        : FAILED_TO_PARSE.because("Unknown $jsonSchema keyword: %s", name);
             }
             keyword.read(name, argument, level).ifPresent(rules::add);
             if (name.equals("title") || name.equals("description")) {
@@ -225,11 +223,10 @@ public final class SchemaParser {
     private static Set<Integer> json(String name) {
         Set<Integer> types = JSON_TYPES.get(name);
         if (types == null) {
-            throw FAILED_TO_PARSE.because(
-                    name.equals("integer")
-                            ? "$jsonSchema type '%s' is not currently supported; use bsonType 'int' or 'long'"
-                            : "Unknown type name alias: %s",
-                    name);
+            throw name.equals("integer")
+                    ? FAILED_TO_PARSE.because(
+                            "$jsonSchema type '%s' is not currently supported; use bsonType 'int' or 'long'", name)
+                    : FAILED_TO_PARSE.because("Unknown type name alias: %s", name);
         }
         return types;
     }

@@ -197,11 +197,12 @@ public final class UpdateParser {
             Set<String> names = new HashSet<>();
             identifiers(decoded, names);
             if (names.size() != 1) {
-                throw FAILED_TO_PARSE.because(
-                        names.isEmpty()
-                                ? "Cannot use an expression without a top-level field name in arrayFilters"
-                                : "Error parsing array filter :: caused by :: Expected a single top-level field name, found %s",
-                        String.join("' and '", Values.sorted(names)));
+                throw names.isEmpty()
+                        ? FAILED_TO_PARSE.because(
+                                "Cannot use an expression without a top-level field name in arrayFilters")
+                        : FAILED_TO_PARSE.because(
+                                "Error parsing array filter :: caused by :: Expected a single top-level field name, found %s",
+                                String.join("' and '", Values.sorted(names)));
             }
             String name = names.iterator().next();
             if (!name.matches("[a-z][a-zA-Z0-9]*")) {

@@ -62,6 +62,7 @@ public record CollModRequest(
             Optional<RawDocument> pattern = fields.document("keyPattern");
             if (name.isPresent() == pattern.isPresent()) {
                 throw INVALID_OPTIONS.because(
+                        "%s",
                         name.isPresent()
                                 ? "Cannot specify both key pattern and name."
                                 : "Must specify either index name or key pattern.");

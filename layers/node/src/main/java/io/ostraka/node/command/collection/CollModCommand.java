@@ -142,6 +142,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                         .anyMatch(OptionalLong::isPresent);
         if (entry.isView() ? changesCollection : changesView) {
             throw INVALID_OPTIONS.because(
+                    "%s",
                     !entry.isView()
                             ? "option not supported on a collection: 'viewOn' and 'pipeline' apply only to views"
                             : "option not supported on a view: only 'viewOn' and 'pipeline' can be changed");

@@ -86,6 +86,7 @@ final class CollectionTypeOptions {
         String meta = field(words, "metaField");
         if (meta != null && (meta.equals(time) || meta.equals("_id"))) {
             throw INVALID_OPTIONS.because(
+                    "%s",
                     meta.equals("_id")
                             ? "The 'metaField' cannot be \"_id\""
                             : "The 'timeField' and 'metaField' cannot be the same");
