@@ -21,6 +21,7 @@ import io.ostraka.command.request.write.Modification;
 import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
@@ -127,6 +128,7 @@ final class FakeShard {
                 new Of<>("insert", InsertRequest::parse, this::insert),
                 new Of<>("update", UpdateRequest::parse, this::update),
                 new Of<>("delete", DeleteRequest::parse, this::delete),
+                new Of<>("findAndModify", Fields::ignoreUnknown, (_, operation) -> rejectAsOverloaded(operation)),
                 new Of<>("explain", Fields::ignoreUnknown, (_, operation) -> explain(operation)),
                 new GetMoreCommand(cursors),
                 new KillCursorsCommand(cursors));
@@ -287,6 +289,11 @@ final class FakeShard {
             documents.removeAll(gone);
         }
         return new RawBuilder().put("n", n).build();
+    }
+
+    private RawDocument rejectAsOverloaded(Operation operation) {
+        check(FakeCluster.THINGS.collection(), operation);
+        throw ErrorCode.TEMPORARILY_UNAVAILABLE.because("%s is overloaded", id).asOverload();
     }
 
     private static RawDocument explain(Operation operation) {

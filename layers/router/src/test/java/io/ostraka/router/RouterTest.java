@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +88,15 @@ class RouterTest {
 
     private FakeShard shard(String name) {
         return cluster.shards.get(new ShardId(name));
+    }
+
+    @Test
+    void aFindAndModifyThatAShardRejectedStaysRetryable() {
+        fill(1);
+        cluster.move(0, 50, "b");
+        assertThat(run("{findAndModify: 'things', query: {k: 1}, update: {$inc: {x: 1}}}")
+                        .getArray("errorLabels"))
+                .containsExactlyInAnyOrder(new BsonString("SystemOverloadedError"), new BsonString("RetryableError"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -19,12 +18,14 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import io.ostraka.router.write.ConflictBackoff;
 import io.ostraka.router.write.CrossShardStatement;
 import io.ostraka.router.write.Picker;
+import io.ostraka.router.write.ShardWriteReply;
 import io.ostraka.router.write.UpsertDocuments;
 import io.ostraka.router.write.WriteTargets;
 import java.util.List;
@@ -114,7 +115,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         RawBuilder narrowed = Forward.without(operation.request(), Set.of("query", "sort", "upsert"))
                 .put("query", found.filter(request.query()));
         return send(pick.fence(toShard(narrowed, routing, found.shard(), operation)), statement, operation)
-                .filter(reply -> touched(reply) || operation.isInTransaction());
+                .filter(reply -> ShardWriteReply.parse(reply).matched() > 0 || operation.isInTransaction());
     }
 
     /** The one shard that can do it all. */
@@ -168,27 +169,31 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
     private static ShardRequest toShard(RawBuilder command, Routing routing, ShardId shard, Operation operation) {
         routing.addVersions(command, shard);
         WriteTargets.addSession(command, operation);
-        operation.proposes();
         boolean numbered = operation.options().txnNumber().isPresent();
         return new ShardRequest(shard, command.build(), Map.of(), numbered);
     }
 
     private Optional<RawDocument> send(ShardRequest request, CrossShardStatement statement, Operation operation) {
+        operation.proposes();
         ShardAnswer answer = services.gather()
                 .ask(operation.database(), List.of(request), operation)
                 .getFirst();
-        if (answer instanceof ShardAnswer.Failed failed
-                && failed.error().code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
-            return statement.runInTransaction(request, operation);
+        if (answer instanceof ShardAnswer.Failed failed) {
+            CommandException error = failed.error();
+            boolean needsTransaction = error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD;
+            // A retryable write may have been sent before, and stays repeatable anyway.
+            if (operation.options().txnNumber().isEmpty()
+                    && (needsTransaction
+                            || StaleRetry.isStale(error)
+                            || error.labels().contains(CommandException.REPEATABLE_LABEL))) {
+                operation.writes().markRejected();
+            }
+            if (needsTransaction) {
+                return statement.runInTransaction(request, operation);
+            }
         }
-        statement.complete(answer.replyOrThrow(), operation);
+        statement.complete(ShardWriteReply.parse(answer.replyOrThrow()), operation);
         return Optional.of(Forward.reply(answer.replyOrThrow()));
-    }
-
-    private static boolean touched(RawDocument reply) {
-        RawCursor last = reply.find("lastErrorObject");
-        RawCursor n = last == null ? null : last.document().find("n");
-        return n != null && n.value().asNumber().longValue() > 0;
     }
 
     private static RawDocument nothing(FindAndModifyRequest request) {

@@ -1,13 +1,11 @@
 package io.ostraka.router.transaction;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
-/** A transaction that a router runs for a write outside a transaction. Closing it without a commit aborts it. */
+/** One attempt of a {@link TransactionRunner}. Closing it without a commit aborts it. */
 @NullMarked
 public final class InternalTransaction implements AutoCloseable {
     private final RoutedTransactions registry;
@@ -36,21 +34,13 @@ public final class InternalTransaction implements AutoCloseable {
         transaction.markLocksInParallel();
     }
 
-    /**
-     * Commits with the client's write concern.
-     *
-     * @return the commit's reply, or empty if the transaction aborted
-     * @throws CommandException if the outcome is unknown
-     */
-    public Optional<RawDocument> commit() {
-        try {
-            return Optional.of(registry.committer().commit(transaction, operation));
-        } catch (CommandException error) {
-            if (transaction.state() == RoutedTransaction.State.ABORTED) {
-                return Optional.empty();
-            }
-            throw error;
-        }
+    /** Commits with the client's write concern. After an error the outcome is unknown, unless {@link #isAborted}. */
+    RawDocument commit() {
+        return registry.committer().commit(transaction, operation);
+    }
+
+    boolean isAborted() {
+        return transaction.state() == RoutedTransaction.State.ABORTED;
     }
 
     @Override

@@ -98,8 +98,12 @@ public final class RoutedTransactions {
         return Optional.ofNullable(known).filter(transaction -> transaction.id().equals(id));
     }
 
-    /** Starts a transaction that carries out part of a client's write. */
-    public synchronized InternalTransaction startInternal(Operation write) {
+    /** Returns the runner for the transactions that carry out parts of a client's write. */
+    public TransactionRunner runner(Operation write) {
+        return new TransactionRunner(this, ids, write);
+    }
+
+    synchronized InternalTransaction startInternal(Operation write) {
         TransactionId last = idleInternalSessions.pollFirst();
         TransactionId id = last == null
                 ? new TransactionId(

@@ -8,6 +8,8 @@ import io.ostraka.core.memory.RetainedErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -22,7 +24,7 @@ final class BatchResult {
     private final TreeMap<Integer, RawDocument> upserted = new TreeMap<>();
     private final UpsertedIdLimit upsertedIds = new UpsertedIdLimit();
     private final List<BsonValue> concernErrors = new ArrayList<>();
-    private final TreeMap<Integer, BsonValue> retried = new TreeMap<>();
+    private final TreeSet<Integer> retried = new TreeSet<>();
     private long matched;
     private long modified;
 
@@ -31,15 +33,18 @@ final class BatchResult {
         this.counts = counts;
     }
 
-    void add(BsonDocument reply) {
-        matched += reply.getNumber("n", new BsonInt32(0)).longValue();
-        modified += reply.getNumber("nModified", new BsonInt32(0)).longValue();
-        if (reply.containsKey("writeConcernError")) {
-            concernErrors.add(reply.get("writeConcernError"));
-        }
-        // The client's own numbers: shards are sent them with their statements.
-        reply.getArray("retriedStmtIds", new BsonArray())
-                .forEach(statement -> retried.put(statement.asNumber().intValue(), statement));
+    /** Adds a reply's counts. The caller decides about its errors. */
+    void add(ShardWriteReply reply) {
+        matched += reply.matched();
+        modified += reply.modified();
+        reply.writeConcernError().ifPresent(concernErrors::add);
+        retried.addAll(reply.retriedStatements());
+    }
+
+    /** Adds a reply's counts and upserts. {@code indexAt} maps a position in the shard's request to the client's batch. */
+    void add(ShardWriteReply reply, IntUnaryOperator indexAt) {
+        add(reply);
+        reply.upserts().forEach(upsert -> upserted(indexAt.applyAsInt(upsert.position()), upsert.id()));
     }
 
     void addMatched(long count) {
@@ -54,7 +59,7 @@ final class BatchResult {
         return !errors.isEmpty();
     }
 
-    void upserted(int index, BsonValue id) {
+    private void upserted(int index, BsonValue id) {
         upsertedIds.add(id);
         upserted.put(
                 index, new RawBuilder(32).put("index", index).put("_id", id).build());
@@ -108,7 +113,9 @@ final class BatchResult {
             reply.put("writeConcernError", concernErrors.getFirst());
         }
         if (!retried.isEmpty()) {
-            reply.put("retriedStmtIds", new BsonArray(new ArrayList<>(retried.values())));
+            reply.put(
+                    "retriedStmtIds",
+                    new BsonArray(retried.stream().map(BsonInt32::new).toList()));
         }
         return reply.build();
     }

@@ -2,7 +2,6 @@ package io.ostraka.router.write;
 
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.CollectionUuid;
-import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -10,7 +9,6 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
@@ -26,10 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonValue;
 
 /** Sends one write command's statements to their shards until each is done or has failed. One thread, once. */
 public final class BatchWriter {
@@ -135,11 +129,11 @@ public final class BatchWriter {
         }
         int first = pending.first();
         try {
-            Optional<OrderedInserts.Inserted> inserted = insertsEntries()
+            Optional<InsertTransaction.Inserted> inserted = insertsEntries()
                     ? indexedInserts.insert(first, statements.size(), routing)
                     : inserts.insert(first, statements.size(), routing);
             inserted.ifPresent(prefix -> {
-                result.add(prefix.reply().toBson());
+                result.add(prefix.reply());
                 result.addMatched(prefix.count());
                 asked.addAll(prefix.shards());
                 pending.headSet(first + prefix.count()).clear();
@@ -285,7 +279,7 @@ public final class BatchWriter {
         List<ShardAnswer> answers = ask(requests);
         for (int i = 0; i < batches.size(); i++) {
             if (answers.get(i) instanceof ShardAnswer.Done done) {
-                took(batches.get(i), done.reply(), UnaryOperator.identity());
+                onReply(batches.get(i), ShardWriteReply.parse(done.reply()), UnaryOperator.identity());
             }
         }
         // After what was done: an error that ends the command must know whether anything was.
@@ -296,46 +290,35 @@ public final class BatchWriter {
         }
     }
 
-    /** What a shard has done with a batch. */
-    private void took(ShardBatch batch, RawDocument raw, UnaryOperator<ShardRequest> fence) {
-        BsonDocument reply = Forward.reply(raw).toBson();
+    /** Completes a shard's statements on other shards, and records their results. */
+    private void onReply(ShardBatch batch, ShardWriteReply reply, UnaryOperator<ShardRequest> fence) {
         List<Integer> indexes = batch.indexes()
-                .subList(
-                        0,
-                        reply.getNumber(
-                                        ParticipantReply.PROCESSED,
-                                        new BsonInt32(batch.indexes().size()))
-                                .intValue());
+                .subList(0, reply.processed().orElse(batch.indexes().size()));
         try {
             if (kind() == TargetCounters.Kind.UPDATE) {
-                new CrossShardStatement(services, namespace).complete(raw, operation);
+                new CrossShardStatement(services, namespace).complete(reply, operation);
             } else if (operation.isInTransaction()) {
                 Optional<EntryWriter.Duplicate> duplicate = new EntryWriter(services, namespace, operation)
-                        .add(raw, indexes::get)
+                        .add(reply, indexes::get)
                         .apply();
                 if (duplicate.isPresent()) {
                     fail(duplicate.get().statement(), duplicate.get().error());
                     return;
                 }
-            } else if (!routing.globalIndexes().isEmpty() && reply.containsKey("retriedStmtIds")) {
+            } else if (!routing.globalIndexes().isEmpty() && reply.isRetried()) {
                 operation.writes().markDependsOnOtherShards();
             }
         } catch (CommandException error) {
             fail(indexes.getLast(), error);
             return;
         }
-        result.add(reply);
-        for (BsonValue upsert : array(reply, "upserted")) {
-            int at = upsert.asDocument().getNumber("index").intValue();
-            result.upserted(indexes.get(at), upsert.asDocument().get("_id"));
-        }
+        result.add(reply, indexes::get);
         Set<Integer> left = new HashSet<>();
         List<ShardBatch> relocations = new ArrayList<>();
         boolean stopped = false;
-        for (BsonValue value : array(reply, "writeErrors")) {
-            BsonDocument error = value.asDocument();
-            int at = error.getNumber("index").intValue();
-            CommandException asException = CommandException.fromReply(error);
+        for (ShardWriteReply.WriteError error : reply.errors()) {
+            int at = error.position();
+            CommandException asException = error.toException();
             if (StaleRetry.isStale(asException)) {
                 stale = asException;
                 left.add(indexes.get(at));
@@ -343,7 +326,7 @@ public final class BatchWriter {
                 relocations.add(batch.only(at));
                 left.add(indexes.get(at));
             } else {
-                result.error(indexes.get(at), error);
+                result.error(indexes.get(at), error.entry().toBson());
                 stopped = ordered;
             }
             if (ordered) {
@@ -363,19 +346,12 @@ public final class BatchWriter {
             crossShard
                     .computeIfAbsent(statement.indexes().getFirst(), _ -> new CrossShardStatement(services, namespace))
                     .runInTransaction(fence.apply(statement.request(statements.field(), routing, operation)), operation)
-                    .filter(BatchWriter::matchedOrFailed)
-                    .ifPresentOrElse(reply -> took(statement, reply, fence), backoff::pause);
+                    .map(ShardWriteReply::parse)
+                    .filter(reply -> !reply.isMiss())
+                    .ifPresentOrElse(reply -> onReply(statement, reply, fence), backoff::pause);
         } catch (CommandException error) {
             fail(statement.indexes().getFirst(), error);
         }
-    }
-
-    private static boolean matchedOrFailed(RawDocument reply) {
-        return reply.find("n").int32() > 0 || reply.find("writeErrors") != null || reply.find("retriedStmtIds") != null;
-    }
-
-    private static BsonArray array(BsonDocument reply, String name) {
-        return reply.getArray(name, new BsonArray());
     }
 
     /** A shard answered with an error alone: it did nothing, or nobody knows. */
@@ -437,7 +413,8 @@ public final class BatchWriter {
         try {
             Optional<RawDocument> reply = new CrossShardStatement(services, namespace)
                     .runInTransaction(alone.request(statements.field(), routing, operation), operation);
-            reply.ifPresentOrElse(done -> took(alone, done, UnaryOperator.identity()), backoff::pause);
+            reply.ifPresentOrElse(
+                    done -> onReply(alone, ShardWriteReply.parse(done), UnaryOperator.identity()), backoff::pause);
         } catch (CommandException error) {
             fail(index, error);
         }
@@ -453,8 +430,9 @@ public final class BatchWriter {
                 .getFirst();
         switch (answer) {
             case ShardAnswer.Done done -> {
-                if (matchedOrFailed(done.reply()) || operation.isInTransaction()) {
-                    took(alone, done.reply(), picked.pick()::fence);
+                ShardWriteReply reply = ShardWriteReply.parse(done.reply());
+                if (!reply.isMiss() || operation.isInTransaction()) {
+                    onReply(alone, reply, picked.pick()::fence);
                 } else {
                     backoff.pause();
                 }
@@ -475,7 +453,7 @@ public final class BatchWriter {
             Set<ShardId> done = new HashSet<>();
             CommandException staleHere = IndexedMultiWrite.isNeeded(many.statement(), routing, operation)
                     ? finishIndexed(index, todo)
-                    : ask(index, todo.batches(index), done);
+                    : sendRound(index, todo.batches(index), done);
             if (staleHere == null || result.hasError(index)) {
                 break;
             }
@@ -523,8 +501,8 @@ public final class BatchWriter {
         return null;
     }
 
-    /** @return the word of a shard that did nothing because it is stale, or null */
-    private CommandException ask(int index, List<ShardBatch> batches, Set<ShardId> done) {
+    /** Adds the shards that ran the statement to {@code done}. Returns the error of a stale shard, or null. */
+    private CommandException sendRound(int index, List<ShardBatch> batches, Set<ShardId> done) {
         List<ShardRequest> requests = batches.stream()
                 .map(batch -> batch.request(statements.field(), routing, operation))
                 .toList();
@@ -533,22 +511,18 @@ public final class BatchWriter {
         EntryWriter entries = new EntryWriter(services, namespace, operation);
         for (ShardAnswer answer : ask(requests)) {
             switch (answer) {
-                case ShardAnswer.Done reply -> {
-                    entries.add(reply.reply());
-                    BsonDocument said = Forward.reply(reply.reply()).toBson();
-                    CommandException error = firstError(said);
-                    if (error != null && StaleRetry.isStale(error)) {
-                        staleHere = error;
+                case ShardAnswer.Done answered -> {
+                    ShardWriteReply reply = ShardWriteReply.parse(answered.reply());
+                    entries.add(reply);
+                    Optional<CommandException> error =
+                            reply.errors().stream().findFirst().map(ShardWriteReply.WriteError::toException);
+                    if (error.filter(StaleRetry::isStale).isPresent()) {
+                        staleHere = error.get();
                         continue;
                     }
-                    result.add(said);
-                    if (error != null) {
-                        result.error(index, error);
-                    }
-                    for (BsonValue upsert : array(said, "upserted")) {
-                        result.upserted(index, upsert.asDocument().get("_id"));
-                    }
-                    done.add(reply.shard());
+                    result.add(reply, _ -> index);
+                    error.ifPresent(cause -> result.error(index, cause));
+                    done.add(answered.shard());
                 }
                 case ShardAnswer.Failed failed -> {
                     if (StaleRetry.isStale(failed.error())) {
@@ -561,12 +535,5 @@ public final class BatchWriter {
         }
         entries.apply().ifPresent(duplicate -> result.error(index, duplicate.error()));
         return staleHere;
-    }
-
-    private static CommandException firstError(BsonDocument reply) {
-        BsonArray errors = array(reply, "writeErrors");
-        return errors.isEmpty()
-                ? null
-                : CommandException.fromReply(errors.getFirst().asDocument());
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.router.gather.ClusterServices;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Paces the attempts of a single-document write that conflicts with concurrent writes. One thread. */
 @NullMarked
 public final class ConflictBackoff implements AutoCloseable {
-    /** Longer than the default lifetime of a transaction that may hold the document. */
-    private static final long TIMEOUT_MILLIS = 90_000;
-
     private static final int MAX_PAUSE_MILLIS = 50;
 
     private final ClusterServices services;
@@ -45,7 +43,7 @@ public final class ConflictBackoff implements AutoCloseable {
     /** Waits before the next attempt. Throws WriteConflict after the timeout. */
     public void pause() {
         if (deadline == null) {
-            deadline = Deadline.in(operation.deadline().clock(), TIMEOUT_MILLIS);
+            deadline = Deadline.in(operation.deadline().clock(), Timeouts.WRITE_RETRIES.millis());
         }
         if (deadline.hasPassed()) {
             throw ErrorCode.WRITE_CONFLICT.because(

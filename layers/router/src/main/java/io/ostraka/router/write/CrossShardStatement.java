@@ -1,6 +1,5 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -14,13 +13,13 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.transaction.InternalTransaction;
+import io.ostraka.router.transaction.TransactionRunner.Aborted;
+import io.ostraka.router.transaction.TransactionRunner.Committed;
+import io.ostraka.router.transaction.TransactionRunner.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -40,12 +39,12 @@ public final class CrossShardStatement {
     }
 
     /** Applies the relocated document and the entry changes of a shard's reply. The operation is in a transaction. */
-    public void complete(RawDocument reply, Operation operation) {
-        if (reply.find("retriedStmtIds") != null || reply.find("retriedStmtId") != null) {
+    public void complete(ShardWriteReply reply, Operation operation) {
+        if (reply.isRetried()) {
             // The stored result does not show whether the first attempt moved the document.
             operation.writes().markDependsOnOtherShards();
         }
-        Optional<RawDocument> document = ParticipantReply.of(reply).flatMap(ParticipantReply::relocated);
+        Optional<RawDocument> document = reply.participant().flatMap(ParticipantReply::relocated);
         EntryWriter entries = new EntryWriter(services, namespace, operation).add(reply);
         if (document.isEmpty()) {
             entries.applyOrThrow();
@@ -68,8 +67,7 @@ public final class CrossShardStatement {
                             false),
                     operation);
         });
-        throwWriteError(inserted);
-        entries.add(inserted).applyOrThrow();
+        entries.add(ShardWriteReply.parse(inserted).orThrow()).applyOrThrow();
     }
 
     /**
@@ -79,35 +77,33 @@ public final class CrossShardStatement {
      */
     public Optional<RawDocument> runInTransaction(ShardRequest statement, Operation operation) {
         Optional<PlacementVersion> before = cachedVersion(operation);
-        try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
-            transaction.keepAlive();
-            RawDocument reply;
-            try {
-                reply = send(statement, transaction.operation());
-                throwWriteError(reply);
-                complete(reply, transaction.operation());
-            } catch (CommandException error) {
-                if (isConflict(error) || isRacingUpsert(statement, error)) {
-                    return Optional.empty();
+        Outcome<RawDocument> outcome = services.gather()
+                .transactions()
+                .runner(operation)
+                .run(transaction -> {
+                    transaction.keepAlive();
+                    RawDocument reply = send(statement, transaction.operation());
+                    complete(ShardWriteReply.parse(reply).orThrow(), transaction.operation());
+                    return reply;
+                });
+        return switch (outcome) {
+            case Committed<RawDocument>(var reply, var commit) ->
+                Optional.of(new RawBuilder()
+                        .elements(Forward.reply(reply))
+                        .elements(commit)
+                        .build());
+            case Aborted<RawDocument> aborted -> {
+                CommandException error = aborted.cause();
+                if (aborted.isConflict() || isRacingUpsert(statement, error)) {
+                    yield Optional.empty();
                 }
                 // If a failover aborted the transaction, the duplicate can be the original, which has since migrated.
                 if (error.code() == ErrorCode.DUPLICATE_KEY && !before.equals(cachedVersion(operation))) {
-                    return Optional.empty();
+                    yield Optional.empty();
                 }
                 throw error;
             }
-            return transaction
-                    .commit()
-                    .map(commit -> new RawBuilder()
-                            .elements(Forward.reply(reply))
-                            .elements(commit)
-                            .build());
-        }
-    }
-
-    /** Whether an internal transaction can be repeated after an error. An unreachable shard has already been retried. */
-    static boolean isConflict(CommandException error) {
-        return RetryLabels.isTransient(error.code()) && !RetryLabels.isRetryable(error.code());
+        };
     }
 
     /** An upsert that has lost a race for a unique value is routed once more, and may then match the winner's document. */
@@ -128,13 +124,5 @@ public final class CrossShardStatement {
         return services.gather()
                 .replies(namespace.database(), List.of(request), operation)
                 .getFirst();
-    }
-
-    static void throwWriteError(RawDocument reply) {
-        if (reply.get("writeErrors") instanceof BsonArray errors) {
-            BsonDocument error = errors.getFirst().asDocument().clone();
-            error.remove("index");
-            throw CommandException.fromReply(error);
-        }
     }
 }

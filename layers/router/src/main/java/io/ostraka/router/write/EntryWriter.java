@@ -3,7 +3,6 @@ package io.ostraka.router.write;
 import io.ostraka.command.transaction.EntryChanges;
 import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
 import io.ostraka.command.transaction.ParticipantReply;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
@@ -61,9 +60,9 @@ final class EntryWriter {
     }
 
     /** Adds a reply's changes. {@code statementAt} maps a position in an insert batch to the client's statement. */
-    EntryWriter add(RawDocument reply, IntUnaryOperator statementAt) {
+    EntryWriter add(ShardWriteReply reply, IntUnaryOperator statementAt) {
         for (EntryChanges group :
-                ParticipantReply.of(reply).map(ParticipantReply::entryChanges).orElse(List.of())) {
+                reply.participant().map(ParticipantReply::entryChanges).orElse(List.of())) {
             List<Pending> changes = pending.computeIfAbsent(group.index(), _ -> new ArrayList<>());
             group.changes()
                     .forEach(change -> changes.add(new Pending(change, statementAt.applyAsInt(change.position()))));
@@ -72,7 +71,7 @@ final class EntryWriter {
         return this;
     }
 
-    EntryWriter add(RawDocument reply) {
+    EntryWriter add(ShardWriteReply reply) {
         return add(reply, _ -> 0);
     }
 

@@ -20,7 +20,9 @@ import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.router.transaction.InternalTransaction;
+import io.ostraka.router.transaction.TransactionRunner.Aborted;
+import io.ostraka.router.transaction.TransactionRunner.Committed;
+import io.ostraka.router.transaction.TransactionRunner.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -52,7 +54,7 @@ final class IndexedMultiWrite {
     private final String field;
     private final RawDocument statement;
     private final Operation operation;
-    private final Consumer<BsonDocument> results;
+    private final Consumer<ShardWriteReply> results;
     private final RoutingTable listedBy;
     private Routing routing;
     private boolean matched;
@@ -69,7 +71,7 @@ final class IndexedMultiWrite {
             String field,
             RawDocument statement,
             Operation operation,
-            Consumer<BsonDocument> results) {
+            Consumer<ShardWriteReply> results) {
         this.services = services;
         this.routing = routing;
         this.field = field;
@@ -214,33 +216,44 @@ final class IndexedMultiWrite {
     private boolean attempt(List<RawDocument> batch) {
         List<ShardRequest> requests = requests(batch);
         operation.proposes();
-        try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
-            if (batch.size() > 1 && requests.size() > 1) {
-                transaction.markLocksInParallel();
+        Outcome<List<ShardWriteReply>> outcome = services.gather()
+                .transactions()
+                .runner(operation)
+                .run(transaction -> {
+                    if (batch.size() > 1 && requests.size() > 1) {
+                        transaction.markLocksInParallel();
+                    }
+                    return send(requests, transaction.operation());
+                });
+        return switch (outcome) {
+            case Committed<List<ShardWriteReply>>(var replies, var commit) -> {
+                replies.forEach(results);
+                results.accept(ShardWriteReply.parse(commit));
+                matched |= replies.stream().anyMatch(reply -> reply.matched() > 0);
+                yield true;
             }
-            List<RawDocument> replies;
-            try {
-                replies = services.gather().replies(routing.namespace().database(), requests, transaction.operation());
-                replies.forEach(CrossShardStatement::throwWriteError);
-                EntryWriter entries = new EntryWriter(services, routing.namespace(), transaction.operation());
-                replies.forEach(entries::add);
-                entries.applyOrThrow();
-            } catch (CommandException error) {
+            case Aborted<List<ShardWriteReply>> aborted -> {
+                CommandException error = aborted.cause();
                 if (StaleRetry.isStale(error)) {
                     routing = services.cache().newerThan(routing, operation);
-                } else if (!CrossShardStatement.isConflict(error)
+                } else if (!aborted.isConflict()
                         && (error.code() != ErrorCode.TRANSACTION_TOO_LARGE || batch.size() == 1)) {
                     throw error;
                 }
-                return false;
+                yield false;
             }
-            Optional<RawDocument> committed = transaction.commit();
-            committed.ifPresent(reply -> Stream.concat(replies.stream(), Stream.of(reply))
-                    .forEach(each -> results.accept(Forward.reply(each).toBson())));
-            matched |= committed.isPresent()
-                    && replies.stream().anyMatch(reply -> reply.find("n").int32() > 0);
-            return committed.isPresent();
-        }
+        };
+    }
+
+    private List<ShardWriteReply> send(List<ShardRequest> requests, Operation transaction) {
+        List<ShardWriteReply> replies =
+                services.gather().replies(routing.namespace().database(), requests, transaction).stream()
+                        .map(reply -> ShardWriteReply.parse(reply).orThrow())
+                        .toList();
+        EntryWriter entries = new EntryWriter(services, routing.namespace(), transaction);
+        replies.forEach(entries::add);
+        entries.applyOrThrow();
+        return replies;
     }
 
     private List<ShardRequest> requests(List<RawDocument> batch) {

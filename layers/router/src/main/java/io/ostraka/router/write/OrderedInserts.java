@@ -1,20 +1,15 @@
 package io.ostraka.router.write;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.ShardAnswer;
-import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.router.transaction.InternalTransaction;
+import io.ostraka.router.write.InsertTransaction.Inserted;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,9 +23,6 @@ final class OrderedInserts {
 
     private static final int MAX_DOCUMENTS = 5_000;
     private static final int MAX_BYTES = 4 << 20;
-
-    /** The number of documents inserted, and the commit's reply. */
-    record Inserted(int count, Set<ShardId> shards, RawDocument reply) {}
 
     private final ClusterServices services;
     private final IntFunction<Route> routes;
@@ -59,28 +51,13 @@ final class OrderedInserts {
             if (batches.isEmpty()) {
                 return Optional.empty();
             }
-            int count =
-                    batches.stream().mapToInt(batch -> batch.indexes().size()).sum();
-            try (InternalTransaction transaction =
-                    services.gather().transactions().startInternal(operation)) {
-                List<ShardRequest> requests = batches.stream()
-                        .map(batch -> batch.request("documents", routing, operation))
-                        .toList();
-                end = firstFailure(
-                        batches,
-                        services.gather().ask(routing.namespace().database(), requests, transaction.operation()));
-                if (end == Integer.MAX_VALUE) {
-                    Optional<RawDocument> reply = transaction.commit();
-                    if (reply.isPresent()) {
-                        skipAfterConflict = MIN_RUNS;
-                        return Optional.of(new Inserted(
-                                count,
-                                batches.stream().map(ShardBatch::shard).collect(Collectors.toSet()),
-                                reply.get()));
-                    }
-                    end = from;
-                }
+            InsertTransaction transaction = new InsertTransaction(services, routing, batches, operation);
+            Optional<Inserted> inserted = transaction.run();
+            if (inserted.isPresent()) {
+                skipAfterConflict = MIN_RUNS;
+                return inserted;
             }
+            end = transaction.failedAt();
         }
         if (from >= resumeAt) {
             resumeAt = from + skipAfterConflict;
@@ -114,20 +91,5 @@ final class OrderedInserts {
             return List.of();
         }
         return List.copyOf(batches.values());
-    }
-
-    /** Returns the lowest index of a document that was not inserted, or {@link Integer#MAX_VALUE}. */
-    static int firstFailure(List<ShardBatch> batches, List<ShardAnswer> answers) {
-        int first = Integer.MAX_VALUE;
-        for (int i = 0; i < batches.size(); i++) {
-            List<Integer> indexes = batches.get(i).indexes();
-            int inserted = answers.get(i) instanceof ShardAnswer.Done done
-                    ? done.reply().find("n").int32()
-                    : 0;
-            if (inserted < indexes.size()) {
-                first = Math.min(first, indexes.get(inserted));
-            }
-        }
-        return first;
     }
 }
