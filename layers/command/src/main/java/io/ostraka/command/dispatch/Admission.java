@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.RunPermits;
+import io.ostraka.core.time.Timeouts;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -20,7 +21,6 @@ import org.bson.BsonType;
  * queue behind the client requests that wait for them.
  */
 public final class Admission {
-    private static final long TIMEOUT_MILLIS = 60_000;
     private static final long KILL_CHECK_MILLIS = 1_000;
     private static final long HEAP_BYTES_PER_REQUEST = 128 << 10;
 
@@ -82,7 +82,7 @@ public final class Admission {
         if (permits.tryAcquire()) {
             return;
         }
-        Deadline deadline = operation.deadline().atMost(TIMEOUT_MILLIS);
+        Deadline deadline = operation.deadline().atMost(Timeouts.ADMISSION.millis());
         try {
             while (!permits.tryAcquire(deadline.atMost(KILL_CHECK_MILLIS).nanosLeft(), TimeUnit.NANOSECONDS)) {
                 if (deadline.hasPassed()) {

@@ -3,6 +3,7 @@ package io.ostraka.core.memory;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -14,14 +15,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class MemoryAdmission {
-    /** A request fails after this long without an older one being admitted. */
-    public static final long TIMEOUT_NANOS = 60_000_000_000L;
-
-    /**
-     * The same while messages cannot be read. The running requests may be waiting for a transaction whose next statement is
-     * among those, so the queued ones make room.
-     */
-    static final long STALLED_NANOS = 10_000_000_000L;
 
     private static final long POLL_NANOS = 1_000_000_000;
 
@@ -145,12 +138,16 @@ public final class MemoryAdmission {
         }
     }
 
+    /**
+     * The time counts from the last admission of an older request. It is shorter while messages cannot be read: the running
+     * requests may be waiting for a transaction whose next statement is among those, so the queued ones make room.
+     */
     private boolean hasTimedOut() {
         Ceiling ceiling = account.ceiling();
         boolean makesRoom = messageBytes > 0 && (ceiling == Ceiling.CLIENT || ceiling == Ceiling.CLUSTER);
         return !ceiling.queues()
-                || nanosSinceAdvance >= TIMEOUT_NANOS
-                || (nanosSinceAdvance >= STALLED_NANOS
+                || nanosSinceAdvance >= Timeouts.ADMISSION.nanos()
+                || (nanosSinceAdvance >= Timeouts.STALLED_ADMISSION.nanos()
                         && makesRoom
                         && account.pool().hasUnreadMessages());
     }

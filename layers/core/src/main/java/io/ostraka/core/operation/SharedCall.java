@@ -3,12 +3,12 @@ package io.ostraka.core.operation;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SharedCall<K, V> {
-    private static final long TIMEOUT_SECONDS = 60;
     private static final int MAX_BACKGROUND_CALLS = 1_000;
     private static final Set<ErrorCode> ABANDONED =
             Set.of(ErrorCode.MAX_TIME_MS_EXPIRED, ErrorCode.CLIENT_DISCONNECT, ErrorCode.INTERRUPTED);
@@ -34,10 +33,10 @@ public final class SharedCall<K, V> {
         return run(
                 key,
                 operation,
-                TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
+                Timeouts.PLACEMENT.nanos(),
                 () -> ErrorCode.EXCEEDED_TIME_LIMIT.because(
                         "Timed out after %d seconds waiting for a concurrent request to another server. Retry the operation.",
-                        TIMEOUT_SECONDS),
+                        Timeouts.PLACEMENT.seconds()),
                 call);
     }
 
@@ -103,7 +102,7 @@ public final class SharedCall<K, V> {
         Thread.ofVirtual().name("metadata refresh").start(() -> {
             Optional<V> result = Optional.empty();
             try {
-                Deadline deadline = Deadline.in(clock, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+                Deadline deadline = Deadline.in(clock, Timeouts.PLACEMENT.millis());
                 result = Optional.of(call.apply(Operation.ofProcess("refresh", "admin", deadline)));
             } catch (CommandException failed) { // The next caller tries again and reports the error.
             } finally {

@@ -22,6 +22,7 @@ public enum Timeouts {
             Period.FIVE_MINUTES,
             "A lock, also one of a prepared transaction or a [conflicting](ddl.md#conflicts) DDL operation or migration",
             "`LockTimeout`; `ConflictingOperationInProgress` for a migration"),
+    /** Short, because the DDL operation ahead of a transaction may be waiting for it, on this shard or another. */
     TRANSACTION_LOCK(
             Period.FIVE_SECONDS,
             "In a transaction: a critical section or a shard's metadata refresh",
@@ -39,12 +40,15 @@ public enum Timeouts {
             Period.FIFTEEN_SECONDS,
             "A shard's primary, even with a longer election timeout",
             "`HostUnreachable`, or `ExceededTimeLimit` in a sharding command; retry"),
+    /** Long enough for a process to restart. After it, reads with {@code allowPartialResults} skip the shard. */
     RESTART(Period.THREE_SECONDS, "A shard whose members all refuse connections", "`HostUnreachable`; retry"),
     /** Longer than the default lifetime of a transaction that may hold the document. */
     WRITE_RETRIES(
             Period.TWO_MINUTES,
             "A write that the router repeats after conflicts or overload, such as a shard key update or a write to a global index",
             "`WriteConflict`, or the overload error"),
+    PREVIOUS_STATEMENT(
+            Period.MINUTE, "The previous statement of the same transaction, on a router", "`ExceededTimeLimit`"),
     PREPARE(
             Period.HALF_MINUTE,
             "A transaction's shards to prepare; `transactionLifetimeLimitSeconds` applies if it is longer",

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -140,13 +141,13 @@ class MemoryAdmissionTest {
         MemoryAccount request = new MemoryAccount(pool, Ceiling.CLIENT);
         assertThatThrownBy(() -> request.admission().start(Ceiling.CLIENT, PARSED, 20 * MB, clock, (_, nanos) -> {
                     clock.pause(nanos);
-                    if (now == MemoryAdmission.TIMEOUT_NANOS / 2) {
+                    if (now == Timeouts.ADMISSION.nanos() / 2) {
                         blocker.close();
                     }
                 }))
                 .matches(error -> ((CommandException) error).isOverload());
         assertThat(older.admitted).isDone();
-        assertThat(request.admission().waitedNanos()).isEqualTo(MemoryAdmission.TIMEOUT_NANOS * 3 / 2);
+        assertThat(request.admission().waitedNanos()).isEqualTo(Timeouts.ADMISSION.nanos() * 3 / 2);
         assertThat(pool.waiting(PARSED)).isZero();
     }
 
@@ -160,7 +161,7 @@ class MemoryAdmissionTest {
         MemoryPool.Ticket unread = queued(Ceiling.CLIENT_MESSAGE, 10);
         assertThatThrownBy(() -> request.admission().start(Ceiling.CLIENT, PARSED, 0, clock, idle))
                 .matches(error -> ((CommandException) error).isOverload());
-        assertThat(now).isEqualTo(MemoryAdmission.STALLED_NANOS);
+        assertThat(now).isEqualTo(Timeouts.STALLED_ADMISSION.nanos());
         assertThat(pool.reserved(Ceiling.CLIENT_MESSAGE)).isEqualTo(25 * MB);
         assertThat(unread.admitted).isNotDone();
         request.close();

@@ -1,6 +1,7 @@
 package io.ostraka.node.lock;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -99,7 +100,7 @@ final class ExclusiveLocks {
                     .examined()
                     .waitForLock(() -> operation.await(
                             CompletableFuture.anyOf(waiter.granted, over, unless),
-                            LockTables.LONGEST_WAIT_NANOS,
+                            Timeouts.LOCK.nanos(),
                             LockTables::tooLong));
             // Who did that something else did it before he let go: so it counts also where both are done.
             granted = waiter.granted.isDone() && !unless.isDone();

@@ -8,6 +8,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.Leadership;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,7 +39,7 @@ public final class LockSet implements AutoCloseable {
     private Set<Integer> inEveryRange = Set.of();
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
-    private long collectionWaitNanos = LockTables.LONGEST_WAIT_NANOS;
+    private long collectionWaitNanos = Timeouts.LOCK.nanos();
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
@@ -172,7 +173,7 @@ public final class LockSet implements AutoCloseable {
     }
 
     private boolean acquire(SharedLock lock, boolean exclusively, Operation operation) {
-        return collectionWaitNanos < LockTables.LONGEST_WAIT_NANOS
+        return collectionWaitNanos < Timeouts.LOCK.nanos()
                 ? lock.acquire(exclusively, tables.ended(), operation, collectionWaitNanos)
                 : lock.acquire(exclusively, tables.ended(), operation);
     }

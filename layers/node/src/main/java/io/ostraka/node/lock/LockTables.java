@@ -8,6 +8,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.Leadership;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,8 +22,6 @@ import java.util.function.BiPredicate;
 
 /** All locks of one leadership. They end with it. Safe for many threads. */
 public final class LockTables {
-    /** How long a write without a deadline waits for one lock. Whoever holds it waits for bounded things only. */
-    public static final long LONGEST_WAIT_NANOS = 300_000_000_000L;
 
     /** Locks of collections kept, beside those in use. */
     private static final int NAMES = 10_000;
@@ -55,7 +54,7 @@ public final class LockTables {
         return LOCK_TIMEOUT.because(
                 "Timed out after %d seconds waiting for a lock. Retry, or use currentOp and killOp to end"
                         + " the operation that holds it.",
-                LONGEST_WAIT_NANOS / 1_000_000_000L);
+                Timeouts.LOCK.seconds());
     }
 
     /**
@@ -183,7 +182,7 @@ public final class LockTables {
     public void await(CompletableFuture<Void> letGo, Operation operation) {
         Void unused = operation
                 .examined()
-                .waitForLock(() -> operation.await(letGo.copy(), LONGEST_WAIT_NANOS, LockTables::tooLong));
+                .waitForLock(() -> operation.await(letGo.copy(), Timeouts.LOCK.nanos(), LockTables::tooLong));
         if (over.isDone()) {
             throw over();
         }

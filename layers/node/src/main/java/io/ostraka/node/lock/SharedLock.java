@@ -3,6 +3,7 @@ package io.ostraka.node.lock;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +37,7 @@ final class SharedLock {
                 over,
                 future -> operation
                         .examined()
-                        .waitForLock(
-                                () -> operation.await(future, LockTables.LONGEST_WAIT_NANOS, LockTables::tooLong)));
+                        .waitForLock(() -> operation.await(future, Timeouts.LOCK.nanos(), LockTables::tooLong)));
     }
 
     /** The same, at most so long. */

@@ -12,6 +12,7 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.RowCounters;
@@ -75,9 +76,6 @@ public final class Member implements AutoCloseable {
     private static final String LOCAL = "local";
     private static final String MARK = "ostraka.applied";
     private static final String LOCAL_MARK = "ostraka.applied-local";
-
-    /** How long one waits while another one's entry that changes nothing is replicated. */
-    private static final long NOOP_WAIT_NANOS = 30_000_000_000L;
 
     private final MemberSettings settings;
     private final DataFolder folder;
@@ -574,7 +572,7 @@ public final class Member implements AutoCloseable {
 
     /** The same, unless something of that time or a later one is applied. Many who want that at once share one. */
     public void noopAfter(BsonTimestamp time, Operation operation) {
-        operation.awaitLock(nooping, NOOP_WAIT_NANOS);
+        operation.awaitLock(nooping, Timeouts.CLUSTER_TIME.nanos());
         try {
             if (Long.compareUnsigned(views().time(), time.getValue()) < 0) {
                 noop(operation);

@@ -2,13 +2,13 @@ package io.ostraka.node.prepared;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,8 +17,6 @@ import org.jspecify.annotations.NullMarked;
 public final class PreparedReads {
     /** Later than every cluster time. */
     public static final long ANY_TIME = -1;
-
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private PreparedReads() {}
 
@@ -54,7 +52,7 @@ public final class PreparedReads {
     private static Optional<BsonTimestamp> outcome(PreparedTransaction transaction, Operation operation) {
         return operation.await(
                 transaction.decided(),
-                TIMEOUT_NANOS,
+                Timeouts.CLUSTER_TIME.nanos(),
                 () -> ErrorCode.EXCEEDED_TIME_LIMIT.because(
                         "The operation timed out waiting for a prepared transaction to commit or abort. Retry it."));
     }

@@ -9,6 +9,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.raft.RaftGroup;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +28,6 @@ public final class HandOver {
     /** How long a primary that stops waits for one that has everything, and for all of the hand-over. */
     private static final long HEIR_MILLIS = 1_000;
 
-    private static final long LEAVES_MILLIS = 3_000;
     private static final long ELECTION_MILLIS = 10_000;
 
     private final ReplicaSet set;
@@ -90,7 +90,7 @@ public final class HandOver {
         try {
             if (set.group().leadership().isPresent() && othersCanLead()) {
                 Operation operation = Operation.ofProcess(
-                        "shutdown", "admin", Deadline.in(set.parts().clock(), LEAVES_MILLIS));
+                        "shutdown", "admin", Deadline.in(set.parts().clock(), Timeouts.SUCCESSOR.millis()));
                 stepDown(HEIR_MILLIS, ReplicaSet.ASKS_MILLIS, false, operation);
             }
         } catch (CommandException alone) {

@@ -8,6 +8,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import java.time.Duration;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.NullMarked;
 /** Brings the members of the Raft group into line with the stored configuration. Runs on the primary. Thread-safe. */
 @NullMarked
 final class RaftMembership {
-    private static final long JOIN_MILLIS = 60_000;
-    private static final long MAX_SYNC_SILENCE_MILLIS = 30_000;
-    private static final long STORE_ADDRESSES_MILLIS = 60_000;
     /** The priority of every voter in Ratis. Earlier releases store this value for the default priority. */
     private static final int RATIS_PRIORITY = 1000;
 
@@ -76,7 +74,7 @@ final class RaftMembership {
      */
     void storeAddressesOfRemoved(KnownSet before, KnownSet after, Operation operation) {
         Optional<RaftGroup> raft = set.raft();
-        Deadline deadline = Deadline.in(operation.deadline().clock(), STORE_ADDRESSES_MILLIS);
+        Deadline deadline = Deadline.in(operation.deadline().clock(), Timeouts.MEMBERSHIP.millis());
         while (raft.isPresent()
                 && set.group().leadership().isPresent()
                 && removesMovedVoter(raft.get(), before, after)) {
@@ -235,7 +233,7 @@ final class RaftMembership {
                     return false;
                 }
                 // Ratis checks its own timeout only while there are no writes.
-                if (membership.silence().getOrDefault(added.id(), 0L) > MAX_SYNC_SILENCE_MILLIS) {
+                if (membership.silence().getOrDefault(added.id(), 0L) > Timeouts.PEER_PROGRESS.millis()) {
                     throw notYet(added.address() + " stopped replying or ran out of disk space during initial sync");
                 }
                 operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
@@ -368,7 +366,7 @@ final class RaftMembership {
                             raft.incarnation(),
                             set.parts().self(),
                             listenTo,
-                            ReplicaSet.bounded(operation, JOIN_MILLIS));
+                            ReplicaSet.bounded(operation, Timeouts.MEMBERSHIP.millis()));
         } catch (CommandException failed) {
             operation.checkAlive();
             boolean refused = failed.code().kind() == ErrorCode.Kind.USER && failed.code() != MAX_TIME_MS_EXPIRED;

@@ -15,6 +15,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Proposal;
@@ -575,7 +576,7 @@ public final class ReplicaSet {
     }
 
     static Operation bounded(Operation operation) {
-        return bounded(operation, ASKS_MILLIS);
+        return bounded(operation, Timeouts.MEMBER_STATUS.millis());
     }
 
     static Operation bounded(Operation operation, long millis) {

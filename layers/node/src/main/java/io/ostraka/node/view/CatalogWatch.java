@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.Progress;
 
 /**
@@ -12,11 +13,6 @@ import io.ostraka.node.apply.Progress;
  * thread.
  */
 public final class CatalogWatch {
-    /** Within which a range that is being handed over has an owner again, all waits of the operation together. */
-    private static final long LONGEST_NANOS = 60_000_000_000L;
-
-    /** A rename blocks its collection on one shard while it waits for the transactions on another. */
-    private static final long TRANSACTION_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final Progress progress;
     private final Operation operation;
@@ -52,17 +48,17 @@ public final class CatalogWatch {
         if (operation.isInTransaction()) {
             operation.await(
                     progress.catalogChangeAfter(noted),
-                    TRANSACTION_TIMEOUT_NANOS - (now - since),
+                    Timeouts.TRANSACTION_LOCK.nanos() - (now - since),
                     () -> LOCK_TIMEOUT.because(
                             "Timed out waiting for the critical section of a migration or DDL operation. Retry the transaction."));
             return;
         }
         operation.await(
                 progress.catalogChangeAfter(noted),
-                LONGEST_NANOS - (now - since),
+                Timeouts.PLACEMENT.nanos() - (now - since),
                 () -> EXCEEDED_TIME_LIMIT.because(
                         "Timed out after %d seconds waiting for the critical section of a migration or DDL "
                                 + "operation. Check the config servers and retry.",
-                        LONGEST_NANOS / 1_000_000_000L));
+                        Timeouts.PLACEMENT.seconds()));
     }
 }

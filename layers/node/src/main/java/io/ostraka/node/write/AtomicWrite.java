@@ -9,12 +9,12 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.lock.LockSet;
-import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.Collection;
@@ -38,7 +38,7 @@ public final class AtomicWrite {
     private final long lockTimeoutNanos;
 
     public AtomicWrite(WriteParts parts) {
-        this(parts, LockTables.LONGEST_WAIT_NANOS);
+        this(parts, Timeouts.LOCK.nanos());
     }
 
     private AtomicWrite(WriteParts parts, long lockTimeoutNanos) {

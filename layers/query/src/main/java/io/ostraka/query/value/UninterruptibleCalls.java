@@ -3,6 +3,7 @@ package io.ostraka.query.value;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.time.Cancellation;
+import io.ostraka.core.time.Timeouts;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UninterruptibleCalls {
     private static final long POLL_MILLIS = 10;
-    private static final long QUEUE_TIMEOUT_MILLIS = 60_000;
     private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     /** The queue holds at most one call for each running request. */
@@ -61,7 +61,7 @@ public final class UninterruptibleCalls {
     }
 
     private static <T> T await(FutureTask<T> task) throws InterruptedException, ExecutionException {
-        for (long waited = 0; waited < QUEUE_TIMEOUT_MILLIS || !POOL.remove(task); waited += POLL_MILLIS) {
+        for (long waited = 0; waited < Timeouts.ADMISSION.millis() || !POOL.remove(task); waited += POLL_MILLIS) {
             try {
                 return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {

@@ -7,6 +7,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.gather.ClusterServices;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,7 +29,6 @@ public final class ClusterConcerns implements DefaultConcerns {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
-    private static final long FIRST_LOAD_TIMEOUT_MILLIS = 30_000;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private record Known(
@@ -109,7 +109,7 @@ public final class ClusterConcerns implements DefaultConcerns {
             return;
         }
         Operation operation = waiter.get();
-        Deadline deadline = Deadline.in(services.clock(), FIRST_LOAD_TIMEOUT_MILLIS);
+        Deadline deadline = Deadline.in(services.clock(), Timeouts.CONFIG_SERVERS.millis());
         while (!tryFirstLoad()) {
             if (deadline.hasPassed()) {
                 throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(

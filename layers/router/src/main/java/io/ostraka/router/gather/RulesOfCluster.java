@@ -12,6 +12,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,6 @@ public final class RulesOfCluster implements QueryRules {
     /** How long the first request waits for them. */
     private static final long ANSWERS_MILLIS = 2_000;
 
-    private static final long WRITE_TIMEOUT_MILLIS = 30_000;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     /**
@@ -201,7 +201,7 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     private void awaitCurrent(Operation operation) {
-        Deadline deadline = Deadline.in(services.clock(), WRITE_TIMEOUT_MILLIS);
+        Deadline deadline = Deadline.in(services.clock(), Timeouts.CONFIG_SERVERS.millis());
         for (refresh(); !isCurrent(); refresh()) {
             if (deadline.hasPassed()) {
                 throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(

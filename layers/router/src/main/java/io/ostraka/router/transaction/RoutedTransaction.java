@@ -11,11 +11,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Timeouts;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.bson.BsonTimestamp;
@@ -95,7 +95,7 @@ public final class RoutedTransaction {
 
     /** Runs a command of this transaction after the previous one has ended. */
     public <T> T exclusively(Operation operation, Supplier<T> command) {
-        operation.awaitLock(lock, TimeUnit.MINUTES.toNanos(1));
+        operation.awaitLock(lock, Timeouts.PREVIOUS_STATEMENT.nanos());
         try {
             return command.get();
         } finally {

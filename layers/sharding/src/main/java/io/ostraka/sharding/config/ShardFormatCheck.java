@@ -4,6 +4,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.set.MemberRequests;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ShardFormatCheck {
-    private static final long SHARD_TIMEOUT_MILLIS = 15_000;
 
     private ShardFormatCheck() {}
 
@@ -33,7 +33,7 @@ final class ShardFormatCheck {
             BsonDocument status = shards.call(
                     shard.id(),
                     new MemberRequests.MemberStatusRequest(Optional.empty()).toBson(),
-                    operation.deadline().atMost(SHARD_TIMEOUT_MILLIS));
+                    operation.deadline().atMost(Timeouts.PRIMARY.millis()));
             if (FormatVersion.supportedBy(status) < DataFormat.LATEST) {
                 throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                         "Cannot enable data format %d: shard '%s' runs an older release. Upgrade it, then retry.",

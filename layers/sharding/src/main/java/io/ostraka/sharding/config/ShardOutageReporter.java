@@ -7,8 +7,8 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.remote.ShardClients;
-import io.ostraka.wire.replicaset.RetryPolicy;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,7 +24,7 @@ record ShardOutageReporter<R>(Command<R> inner) implements CommandDecorator<R> {
 
     @Override
     public RawDocument run(R request, Operation operation) {
-        Deadline election = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+        Deadline election = Deadline.in(operation.deadline().clock(), Timeouts.PRIMARY.millis());
         try {
             return inner.run(request, operation);
         } catch (CommandException e) {

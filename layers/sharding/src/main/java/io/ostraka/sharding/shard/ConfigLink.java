@@ -8,12 +8,12 @@ import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
-import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -74,7 +74,7 @@ public final class ConfigLink {
      */
     public BsonDocument ask(BsonDocument question, Operation operation) {
         return ConfigRequests.withTimeout(operation, deadline -> {
-            Deadline election = Deadline.in(deadline.clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+            Deadline election = Deadline.in(deadline.clock(), Timeouts.PRIMARY.millis());
             try {
                 return call(question, deadline);
             } catch (CommandException e) {

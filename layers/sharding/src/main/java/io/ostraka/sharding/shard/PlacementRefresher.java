@@ -16,6 +16,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -48,12 +49,6 @@ public final class PlacementRefresher {
     /** Internal collections that change together with ownership. */
     private static final List<Namespace> MOVES =
             List.of(MoveRows.DONATIONS, MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS);
-
-    /** How long a request waits while another one learns the same. */
-    private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;
-
-    /** A refresh can queue behind a DDL operation that waits for the caller's transaction, on this shard or another. */
-    private static final long TRANSACTION_LOCK_TIMEOUT_NANOS = 5_000_000_000L;
 
     private static final Duration LOCK_POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -118,7 +113,7 @@ public final class PlacementRefresher {
                 ? requested.run(
                         namespace,
                         operation,
-                        TRANSACTION_LOCK_TIMEOUT_NANOS,
+                        Timeouts.TRANSACTION_LOCK.nanos(),
                         () -> transactionTimeout(namespace),
                         refresh)
                 : requested.run(namespace, operation, refresh);
@@ -170,13 +165,13 @@ public final class PlacementRefresher {
 
     private void acquire(ReentrantLock lock, Namespace namespace, Operation operation) {
         if (!operation.isInTransaction()) {
-            operation.awaitLock(lock, LONGEST_WAIT_NANOS);
+            operation.awaitLock(lock, Timeouts.PLACEMENT.nanos());
             return;
         }
         // Polls, because a timed tryLock ignores a simulated clock.
         long start = clock.nanos();
         while (!lock.tryLock()) {
-            if (clock.nanos() - start > TRANSACTION_LOCK_TIMEOUT_NANOS) {
+            if (clock.nanos() - start > Timeouts.TRANSACTION_LOCK.nanos()) {
                 throw transactionTimeout(namespace);
             }
             operation.sleep(LOCK_POLL_INTERVAL);
@@ -189,7 +184,9 @@ public final class PlacementRefresher {
     }
 
     private AtomicWrite writer(Operation operation) {
-        return operation.isInTransaction() ? atomicWrite.withLockTimeout(TRANSACTION_LOCK_TIMEOUT_NANOS) : atomicWrite;
+        return operation.isInTransaction()
+                ? atomicWrite.withLockTimeout(Timeouts.TRANSACTION_LOCK.nanos())
+                : atomicWrite;
     }
 
     /** Puts the copy that a resharding made in the collection's place, where the placement is that of the copy. */

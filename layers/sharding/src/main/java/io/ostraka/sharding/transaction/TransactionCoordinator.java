@@ -13,6 +13,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.transaction.CommitDecisions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,7 +42,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TransactionCoordinator {
-    private static final long MIN_PREPARE_TIMEOUT_MILLIS = 30_000;
 
     /** Named as in MongoDB's {@code twoPhaseCommitCoordinator} metrics. */
     enum Step {
@@ -129,7 +129,7 @@ final class TransactionCoordinator {
     }
 
     private long prepareTimeoutMillis() {
-        return Math.max(MIN_PREPARE_TIMEOUT_MILLIS, decisions.lifetime().toMillis());
+        return Math.max(Timeouts.PREPARE.millis(), decisions.lifetime().toMillis());
     }
 
     /** Returns the latest prepare time. */

@@ -1,6 +1,7 @@
 package io.ostraka.wire.client;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 
 /**
@@ -20,8 +21,8 @@ public record ClientLimits(
         Duration connects,
         Duration silence,
         Duration signOfLife) {
-    public static final ClientLimits DEFAULT =
-            new ClientLimits(2, 16, 64, Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ofSeconds(3));
+    public static final ClientLimits DEFAULT = new ClientLimits(
+            2, 16, 64, Timeouts.CONNECT.duration(), Duration.ofSeconds(2), Timeouts.HEARTBEAT.duration());
 
     public ClientLimits {
         Check.that(connectionsPerPeer > 0, "two processes need a connection to talk");

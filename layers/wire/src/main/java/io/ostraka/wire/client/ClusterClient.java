@@ -9,7 +9,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryAccount;
-import io.ostraka.core.memory.MemoryAdmission;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
@@ -18,6 +17,7 @@ import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.transport.FrameBounds;
@@ -182,7 +182,7 @@ public final class ClusterClient implements AutoCloseable {
                     : exchangeOnce(address, database, command, sequences, operation);
             heard(reply, operation);
             if (reply.find(ClusterProtocol.NOT_ADMITTED) == null
-                    || parts.clock().nanos() - start >= MemoryAdmission.TIMEOUT_NANOS) {
+                    || parts.clock().nanos() - start >= Timeouts.ADMISSION.nanos()) {
                 charge(address, reply, operation.memory());
                 return reply;
             }

@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
@@ -42,9 +43,6 @@ final class PeerConnection {
 
     /** How the text ends when nobody listens: there is no process, or none yet. */
     static final String NOBODY_LISTENS = "connection refused";
-
-    /** How long a request waits behind one whose transfer makes no progress. */
-    private static final long SENDS_SECONDS = 30;
 
     private final String address;
     private final Link link;
@@ -192,7 +190,9 @@ final class PeerConnection {
     }
 
     private boolean awaitTurn() throws InterruptedException {
-        for (long seen = progress(); !sending.tryLock(SENDS_SECONDS, TimeUnit.SECONDS); seen = progress()) {
+        for (long seen = progress();
+                !sending.tryLock(Timeouts.PEER_PROGRESS.seconds(), TimeUnit.SECONDS);
+                seen = progress()) {
             if (seen == progress()) {
                 return false;
             }

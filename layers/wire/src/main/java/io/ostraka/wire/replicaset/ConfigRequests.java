@@ -4,14 +4,13 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import java.time.Duration;
+import io.ostraka.core.time.Timeouts;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Limits metadata requests to the config servers, because other operations may be waiting for the same reply. */
 @NullMarked
 public final class ConfigRequests {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private ConfigRequests() {}
 
@@ -19,13 +18,13 @@ public final class ConfigRequests {
     public static <T> T withTimeout(Operation operation, Function<Deadline, T> request) {
         operation.checkAlive();
         try {
-            return request.apply(operation.deadline().atMost(TIMEOUT.toMillis()));
+            return request.apply(operation.deadline().atMost(Timeouts.CONFIG_SERVERS.millis()));
         } catch (CommandException error) {
             operation.checkAlive();
             if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
                 throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
                         "The config servers did not reply within %d seconds. Check that a majority of them is running.",
-                        TIMEOUT.toSeconds());
+                        Timeouts.CONFIG_SERVERS.seconds());
             }
             throw error;
         }

@@ -10,6 +10,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.StartedCommand;
 import io.ostraka.wire.transport.HostAddresses;
@@ -184,7 +185,7 @@ public final class ReplicaSetClient {
                         errors.addFirst(error);
                         continue;
                     }
-                    boolean ranLong = clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos();
+                    boolean ranLong = clock.nanos() - sent > Timeouts.PRIMARY.nanos();
                     // Resending after the primary's own timeout would make that wait endless.
                     if (!policy.allowsRetry(error) || (ranLong && error.code() == ErrorCode.EXCEEDED_TIME_LIMIT)) {
                         if (RetryPolicy.mayHideFailover(error)) {
@@ -274,7 +275,7 @@ public final class ReplicaSetClient {
     private CommandException noPrimary() {
         return HOST_UNREACHABLE.because(
                 "Replica set %s has had no primary for %d seconds. Start a majority of its members, or run rs.initiate() if it is new.",
-                connectionString, RetryPolicy.ELECTION_TIMEOUT.toSeconds());
+                connectionString, Timeouts.PRIMARY.seconds());
     }
 
     /** A reply and its sender, which holds any cursor in it. {@code needsPrimary} is false if a read preference chose the sender. */
@@ -297,7 +298,7 @@ public final class ReplicaSetClient {
                 .elements(command)
                 .put("$readPreference", preference.raw())
                 .build();
-        Deadline selection = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+        Deadline selection = Deadline.in(operation.deadline().clock(), Timeouts.PRIMARY.millis());
         // Hedged reads and retries also need the distant members.
         for (boolean nearOnly = !hedge; ; nearOnly = false) {
             ReplicaSetTopology known = topology(
@@ -337,7 +338,7 @@ public final class ReplicaSetClient {
 
     /** Runs a command at most once on the member that holds a cursor. It waits out an overload or a brief network failure. */
     public RawDocument runOn(String member, String database, RawDocument command, Operation operation) {
-        Deadline retries = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+        Deadline retries = Deadline.in(operation.deadline().clock(), Timeouts.PRIMARY.millis());
         while (true) {
             try {
                 return client.run(member, database, command, operation);

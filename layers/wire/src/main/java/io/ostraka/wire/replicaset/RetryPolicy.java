@@ -2,6 +2,7 @@ package io.ostraka.wire.replicaset;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.client.ClusterClient;
 import java.time.Duration;
 import java.util.List;
@@ -20,12 +21,6 @@ public enum RetryPolicy {
 
     /** Marks the error reply of a detached replica set. */
     public static final String DETACHED_FIELD = "detached";
-
-    /** How long a request waits for a primary. */
-    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
-
-    /** Long enough for a process to restart. After it, reads with {@code allowPartialResults} skip the shard. */
-    private static final Duration ALL_DOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Set<ErrorCode> NOT_PRIMARY = Set.of(
             ErrorCode.NOT_WRITABLE_PRIMARY, ErrorCode.NOT_PRIMARY_NO_SECONDARY_OK, ErrorCode.NOT_PRIMARY_OR_SECONDARY);
@@ -58,12 +53,12 @@ public enum RetryPolicy {
     Duration timeout(List<CommandException> errors) {
         if (this == INTERNAL) {
             return errors.size() > 1 && errors.stream().anyMatch(RetryPolicy::isNotPrimary)
-                    ? ELECTION_TIMEOUT
+                    ? Timeouts.PRIMARY.duration()
                     : Duration.ZERO;
         }
         return errors.stream().allMatch(error -> ClusterClient.wasRefused(error) || isDetached(error))
-                ? ALL_DOWN_TIMEOUT
-                : ELECTION_TIMEOUT;
+                ? Timeouts.RESTART.duration()
+                : Timeouts.PRIMARY.duration();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.MemoryUse;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.Incoming;
@@ -32,9 +33,6 @@ final class IncomingRequest implements AutoCloseable {
     private static final int COMMAND_NAME_OFFSET = 26;
 
     private static final byte[] RAFT = (ClusterProtocol.RAFT + "\0").getBytes(StandardCharsets.US_ASCII);
-
-    /** How long a peer may hold memory for an incomplete message while other requests wait. */
-    private static final long STALLED_NANOS = 15_000_000_000L;
 
     enum Sender {
         UNAUTHENTICATED(Ceiling.LOGIN, MemoryUse.UNAUTHENTICATED, FrameBounds.HANDSHAKE_BYTES),
@@ -136,7 +134,7 @@ final class IncomingRequest implements AutoCloseable {
     /** Whether a peer that is slow to send the request or to read the reply is keeping other requests waiting. */
     boolean stallsOthers(TransferWatch watch, long sendingSinceNanos) {
         long since = admittedNanos != 0 ? admittedNanos : sendingSinceNanos;
-        return watch.stalledNanos(since, server.nanos()) > STALLED_NANOS && memory.isContended();
+        return watch.stalledNanos(since, server.nanos()) > Timeouts.CONTENDED_TRANSFER.nanos() && memory.isContended();
     }
 
     @Override

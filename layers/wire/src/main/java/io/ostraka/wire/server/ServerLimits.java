@@ -1,6 +1,7 @@
 package io.ostraka.wire.server;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 
 /**
@@ -28,8 +29,8 @@ public record ServerLimits(
             65_536,
             128,
             20_000,
-            Duration.ofMinutes(2),
-            Duration.ofMinutes(5),
+            Timeouts.REPLY_TRANSFER.duration(),
+            Timeouts.REQUEST_TRANSFER.duration(),
             Duration.ofSeconds(1),
             Duration.ofSeconds(8));
 

@@ -2,12 +2,12 @@ package io.ostraka.wire.server;
 
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.message.Incoming;
 import io.ostraka.wire.transport.Link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,9 +18,6 @@ import org.jspecify.annotations.NullMarked;
 final class UnauthenticatedLimits {
     /** Enough for a replica set configuration or a first user under the localhost exception. */
     private static final int MAX_MESSAGE_BYTES = 64 * 1024;
-
-    private static final long TRANSFER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     private final boolean enforced;
     private final Clock clock;
@@ -66,11 +63,11 @@ final class UnauthenticatedLimits {
         // An operator's shell may stay idle under the localhost exception.
         boolean local = link.remoteAddress().map(InetAddress::isLoopbackAddress).orElse(true);
         boolean idle = receivedAny
-                ? !local && exceeds(idleSince, IDLE_TIMEOUT_NANOS)
-                : exceeds(idleSince, TRANSFER_TIMEOUT_NANOS);
+                ? !local && exceeds(idleSince, Timeouts.UNAUTHENTICATED_IDLE.nanos())
+                : exceeds(idleSince, Timeouts.UNAUTHENTICATED_TRANSFER.nanos());
         return idle
-                || exceeds(link.receivingSinceNanos(), TRANSFER_TIMEOUT_NANOS)
-                || exceeds(link.sendingSinceNanos(), TRANSFER_TIMEOUT_NANOS);
+                || exceeds(link.receivingSinceNanos(), Timeouts.UNAUTHENTICATED_TRANSFER.nanos())
+                || exceeds(link.sendingSinceNanos(), Timeouts.UNAUTHENTICATED_TRANSFER.nanos());
     }
 
     /** A start time of 0 means that nothing is in progress. */

@@ -22,6 +22,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.PastState;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
@@ -60,9 +61,6 @@ public final class SnapshotOpener {
             view.close();
         }
     }
-
-    /** The timeout for reaching a session's {@code afterClusterTime}. */
-    private static final long LONGEST_WAIT_NANOS = 30_000_000_000L;
 
     /** How long a secondary waits before requesting a no-op write from the primary. */
     private static final long FOLLOWS_NANOS = 100_000_000;
@@ -433,7 +431,7 @@ public final class SnapshotOpener {
         }
         operation.await(
                 views.progress().reaches(time.getValue()),
-                LONGEST_WAIT_NANOS,
+                Timeouts.CLUSTER_TIME.nanos(),
                 () -> EXCEEDED_TIME_LIMIT.because(
                         "Timed out waiting for this member to reach the session's afterClusterTime. Retry, or "
                                 + "read without causal consistency."));

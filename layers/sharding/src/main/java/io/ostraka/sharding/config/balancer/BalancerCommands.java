@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterLoad;
 import io.ostraka.sharding.balancer.ClusterState;
@@ -39,8 +40,6 @@ import org.bson.BsonString;
  * </pre>
  */
 public final class BalancerCommands {
-    /** How long {@code balancerStop} without a deadline waits for the moves of a round to end. */
-    private static final long ROUND_MILLIS = 600_000;
 
     private static final int DRY_RUN_ROUNDS = 20;
 
@@ -93,7 +92,8 @@ public final class BalancerCommands {
     private BsonDocument stop(int one, Operation operation) {
         services.settings().switchBalancer(false);
         services.log("balancer.stop", "", new BsonDocument());
-        if (!balancer.awaitNoRound(operation.deadline().atMost(ROUND_MILLIS).nanosLeft())) {
+        if (!balancer.awaitNoRound(
+                operation.deadline().atMost(Timeouts.BALANCER_STOP.millis()).nanosLeft())) {
             throw MAX_TIME_MS_EXPIRED.because("The balancer is disabled, but waiting for its current round timed out");
         }
         return new BsonDocument();

@@ -14,6 +14,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
@@ -44,7 +45,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +57,6 @@ public final class ChunkMigrations {
 
     /** How long a shard may take to say how many bytes it holds. */
     private static final long SIZES_MILLIS = 30_000;
-
-    private static final long OUTAGE_CHECK_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final ConfigServices services;
     private final Zones zones;
@@ -141,7 +139,7 @@ public final class ChunkMigrations {
 
     private MigrationRunner.Outcome await(MovePlan plan, Operation operation) {
         CompletableFuture<MigrationRunner.Outcome> running = services.moves().run(plan);
-        while (!operation.waitFor(running, OUTAGE_CHECK_NANOS)) {
+        while (!operation.waitFor(running, Timeouts.DDL_OUTAGE.nanos())) {
             Optional<String> outage = services.shards().recentOutage();
             if (outage.isPresent()) {
                 throw MAX_TIME_MS_EXPIRED.because(

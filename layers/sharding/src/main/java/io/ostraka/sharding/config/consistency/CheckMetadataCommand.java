@@ -6,6 +6,7 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.CatalogRequests.CheckMetadataRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -17,7 +18,6 @@ import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.lock.LockRequest;
-import io.ostraka.sharding.lock.LockTable;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ public final class CheckMetadataCommand {
     }
 
     private List<BsonDocument> found(CheckMetadataRequest request, Operation operation) {
-        Duration timeout = request.lockMillis().map(Duration::ofMillis).orElse(LockTable.TIMEOUT);
+        Duration timeout = request.lockMillis().map(Duration::ofMillis).orElse(Timeouts.LOCK.duration());
         try (var _ = services.locks().acquire(LockRequest.metadataCheck(request.database()), operation, timeout)) {
             return look(request, operation);
         }

@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -39,8 +40,6 @@ public final class ReshardChunks {
     private static final int SAMPLES_PER_CHUNK = 10;
     /** Keys looked at on one shard at the most. */
     private static final int SAMPLES_MAX = 50_000;
-    /** How long a shard may take to find them. */
-    private static final long SAMPLE_MILLIS = 60_000;
 
     /**
      * What a client says.
@@ -235,7 +234,7 @@ public final class ReshardChunks {
                     .call(
                             shard,
                             new ReshardSampleRequest(row.namespace(), wanted.key, count).toBson(),
-                            operation.deadline().atMost(SAMPLE_MILLIS));
+                            operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis()));
             ReshardSampleReply sample = ReshardSampleReply.parse(reply);
             samples.add(new Distribution.Sample(sample.keys(), sample.documents()));
         }

@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.NullMarked;
 /** Collects the sizes and rates for a {@link ReshardEstimate}. */
 @NullMarked
 final class ReshardDryRun {
-    private static final long SAMPLE_MILLIS = 60_000;
     private static final long TRIAL_MILLIS = 20_000;
 
     private final ConfigServices services;
@@ -50,7 +50,7 @@ final class ReshardDryRun {
         shards.forEach(shard -> estimate.add(
                 shard,
                 ReshardEstimateReply.parse(services.shards()
-                        .call(shard, sample, operation.deadline().atMost(SAMPLE_MILLIS)))));
+                        .call(shard, sample, operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis())))));
         if (!rates.given()) {
             // Half of the client's time is left for a reply without the measurement.
             Deadline deadline = operation
