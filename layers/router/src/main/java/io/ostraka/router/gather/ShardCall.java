@@ -33,6 +33,10 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
         this.database = database;
         this.request = request;
         this.operation = operation;
+        // Writes record their own effects, and can take that back when a shard rejects them.
+        if (!request.repeatable() && !operation.hasProposed()) {
+            operation.writes().markUnrepeatable();
+        }
     }
 
     /** Sends the request now if that cannot block, and returns whether it was sent. Otherwise {@link #call} sends it. */

@@ -44,7 +44,16 @@ class OverloadTest {
     @Test
     void oneMember() throws Exception {
         try (Mongod mongod = new Mongod(root).start()) {
-            overload(mongod.port(), mongod.client(), 24, List.of(mongod.process()));
+            overload(mongod.port(), mongod.client(), 16, List.of(mongod.process()));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aHundredClientsSeeNoErrorWithOneGigabyte() throws Exception {
+        try (Mongod mongod = new Mongod(root).start("-Xmx1g")) {
+            assertThat(overload(mongod.port(), mongod.client(), 100, List.of(mongod.process())))
+                    .containsExactly(100L, 100L, 100L, 100L);
         }
     }
 
@@ -135,7 +144,8 @@ class OverloadTest {
         }
     }
 
-    private static void overload(int port, MongoClient client, int clients, List<ChildProcess> servers)
+    /** Returns how many requests succeeded in each of four rounds. */
+    private static List<Long> overload(int port, MongoClient client, int clients, List<ChildProcess> servers)
             throws Exception {
         List<Socket> connections = new ArrayList<>();
         try {
@@ -145,27 +155,27 @@ class OverloadTest {
             byte[] insert =
                     frame(new Document("insert", "c").append("documents", List.of(new Document("payload", PAYLOAD))));
             long inserted = sendFromAll(connections, _ -> insert);
+            List<Long> succeeded = new ArrayList<>(List.of(inserted));
             List<ObjectId> ids = data(client).distinct("_id", ObjectId.class).into(new ArrayList<>());
             assertThat(ids).isNotEmpty().hasSize((int) inserted);
             IntFunction<Document> filter = i -> new Document("_id", ids.get(i % ids.size()));
-            assertThat(sendFromAll(
-                            connections, i -> frame(new Document("find", "c").append("filter", filter.apply(i)))))
-                    .isPositive();
-            assertThat(sendFromAll(
-                            connections,
-                            i -> frame(new Document("findAndModify", "c")
-                                    .append("query", filter.apply(i))
-                                    .append("update", Document.parse("{$inc: {n: 1}}")))))
-                    .isPositive();
+            succeeded.add(sendFromAll(
+                    connections, i -> frame(new Document("find", "c").append("filter", filter.apply(i)))));
+            succeeded.add(sendFromAll(
+                    connections,
+                    i -> frame(new Document("findAndModify", "c")
+                            .append("query", filter.apply(i))
+                            .append("update", Document.parse("{$inc: {n: 1}}")))));
             assertThat(data(client).createIndex(new Document("n", 1))).isEqualTo("n_1");
             Awaiting.await(() -> !new Admin(client)
                     .run("{serverStatus: 1}")
                     .get("memoryBudget", Document.class)
                     .toJson()
                     .matches(".*reservedBytes\": [1-9].*"));
-            assertThat(sendFromAll(connections, _ -> frame(new Document("find", "c"))))
-                    .isPositive();
+            succeeded.add(sendFromAll(connections, _ -> frame(new Document("find", "c"))));
             assertThat(data(client).insertOne(new Document()).wasAcknowledged()).isTrue();
+            assertThat(succeeded).doesNotContain(0L);
+            return succeeded;
         } finally {
             for (Socket connection : connections) {
                 connection.close();
