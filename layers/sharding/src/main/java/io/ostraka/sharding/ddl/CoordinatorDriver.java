@@ -371,6 +371,7 @@ public final class CoordinatorDriver implements AutoCloseable {
     @Override
     public void close() {
         closed.complete(null);
+        locks.close();
         background.kill(StepRunner.steppedDown());
     }
 }

@@ -47,6 +47,7 @@ public final class LockTable {
     private final List<Ticket> holders = new ArrayList<>();
     private final List<Ticket> waiters = new ArrayList<>();
     private long lastScanNanos;
+    private volatile boolean closed;
 
     public LockTable(Clock clock) {
         this.clock = clock;
@@ -159,6 +160,12 @@ public final class LockTable {
         return ticket;
     }
 
+    /** Fails all present and future waits at a step-down. Holders that the next primary resumes never release their locks here. */
+    public void close() {
+        closed = true;
+        changed.ring();
+    }
+
     /** Whether an operation holds a conflicting lock. */
     public synchronized boolean isBlocked(LockRequest request) {
         return !conflicting(holders, request).isEmpty();
@@ -208,6 +215,11 @@ public final class LockTable {
         while (true) {
             CompletableFuture<Void> change = changed.next();
             List<Ticket> blockers = blockers(ticket);
+            if (closed) {
+                throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                        "The config server primary stepped down before %s could start. Retry the operation.",
+                        ticket.request);
+            }
             if (ticket.granted) {
                 return true;
             }

@@ -152,6 +152,16 @@ class LockTableTest {
     }
 
     @Test
+    void aStepDownEndsTheWaits() {
+        var _ = acquire("globalIndex");
+        whileWaiting = table::close;
+        assertFails(
+                () -> acquire("rename"), ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE, "renameCollection on 'd.c'");
+        assertThat(table.describeWaiters()).isEmpty();
+        assertFails(() -> acquire("otherCollMod"), ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE, "stepped down");
+    }
+
+    @Test
     void anExclusiveWaiterIsNotStarvedByOverlappingHolders() {
         LockTable.Ticket first = acquire("collMod");
         LockTable.Ticket check = table.enqueue(request("check"));
