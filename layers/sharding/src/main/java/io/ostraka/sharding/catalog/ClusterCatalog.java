@@ -1,6 +1,5 @@
 package io.ostraka.sharding.catalog;
 
-import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.DATABASE_DIFFER_CASE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -333,17 +332,6 @@ public final class ClusterCatalog {
             return table.chunks();
         }
         return table.changedSince(known.get().asLong());
-    }
-
-    /** Fails if a plan that is not decided concerns the collection. */
-    void refuseWhileMoving(Namespace namespace, List<MovePlan> open) {
-        for (MovePlan plan : open) {
-            if (plan.namespace().equals(namespace)) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "A chunk of '%s' is migrating from '%s' to '%s'. Retry when the migration finishes.",
-                        namespace, plan.from(), plan.to());
-            }
-        }
     }
 
     /** Keeps what was stored for a collection. Only under its lock. */

@@ -6,6 +6,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.lock.LockRequest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +56,10 @@ public final class Defragmenter {
     boolean step(ChunkMigrations moves) {
         boolean any = false;
         for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-            if (row.defragmentation().isPresent() && row.mayMove()) {
+            // Waiting for an index build here would stop the balancing of all collections.
+            if (row.defragmentation().isPresent()
+                    && row.mayMove()
+                    && !services.locks().isBlocked(LockRequest.migrations(List.of(row.namespace())))) {
                 any = true;
                 step(row, row.defragmentation().get(), moves);
             }
