@@ -1,10 +1,8 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.sharding.lock.LockRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,17 +23,6 @@ public final class GlobalIndexCatalog {
     public void restoreLocks() {
         catalog.collections(Optional.empty())
                 .forEach(row -> catalog.indexLocks().update(row.namespace(), row.globalIndexes()));
-    }
-
-    /** Starts a build, a change or a drop of one index, if it still exists. Waits for the lock that this needs. */
-    public void begin(
-            Namespace namespace,
-            StoredGlobalIndex index,
-            UnaryOperator<StoredGlobalIndex> change,
-            Operation operation) {
-        try (var _ = catalog.locks().acquire(LockRequest.globalIndexChange(namespace), operation)) {
-            update(namespace, index, change);
-        }
     }
 
     /**

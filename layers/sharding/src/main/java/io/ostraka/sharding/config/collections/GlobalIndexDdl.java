@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -137,20 +138,24 @@ final class GlobalIndexDdl {
                         || (collection.globalUniqueIndexes().isPresent()
                                 && !ShardedUniqueness.isEnforceable(local, collection.key())))) {
             checkFormat(local);
-            return new UniqueIndexConversion(services, jobs, collection, local, operation).run(command);
+            return locked(() -> new UniqueIndexConversion(services, jobs, collection, local, operation).run(command));
         }
         if (global.isEmpty() || !change.containsKey("hidden")) {
             return locally.apply(command);
         }
         checkFormat(local);
-        BsonDocument reply = locally.apply(command);
-        catalog.begin(
-                namespace,
-                global.get(),
-                index -> index.with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE),
-                operation);
-        var _ = jobs.awaitSettled(namespace, global.get(), operation);
-        return reply;
+        return locked(() -> {
+            BsonDocument reply = locally.apply(command);
+            catalog.update(
+                    namespace, global.get(), index -> index.with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE));
+            var _ = jobs.awaitSettled(namespace, global.get(), operation);
+            return reply;
+        });
+    }
+
+    /** Runs the steps of a command that changes a global index, so that no rename or resharding starts between them. */
+    private BsonDocument locked(Supplier<BsonDocument> steps) {
+        return services.locks().with(LockRequest.globalIndexChange(namespace), operation, steps);
     }
 
     private void checkFormat(IndexDefinition index) {
@@ -220,13 +225,19 @@ final class GlobalIndexDdl {
                         .allMatch(spec -> globalOption(collection, spec).isEmpty())) {
             return locally.apply(command);
         }
-        List<StoredGlobalIndex> added = new ArrayList<>();
-        List<StoredGlobalIndex> awaited = new ArrayList<>();
-        List<BsonDocument> before = new ArrayList<>();
         // Repeating the definition of an existing index takes no lock here, so that it succeeds during a resharding.
         boolean adds = specs.stream()
                 .anyMatch(spec -> globalOption(collection, spec).isPresent()
                         && collection.globalIndexes().stream().noneMatch(index -> selects(spec.get("name"), index)));
+        Supplier<BsonDocument> steps = () -> build(command, specs, adds, locally);
+        return adds ? locked(steps) : steps.get();
+    }
+
+    private BsonDocument build(
+            BsonDocument command, List<BsonDocument> specs, boolean adds, UnaryOperator<BsonDocument> locally) {
+        List<StoredGlobalIndex> added = new ArrayList<>();
+        List<StoredGlobalIndex> awaited = new ArrayList<>();
+        List<BsonDocument> before = new ArrayList<>();
         if (adds) {
             try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
                 before.addAll(localIndexes(services, collection, operation));
@@ -335,13 +346,16 @@ final class GlobalIndexDdl {
                                 && index.state() == StoredGlobalIndex.State.PREPARING
                                 && index.has(StoredGlobalIndex.DROP_LOCAL)))
                 .toList();
-        dropAll(id, false);
-        dropAll(global, true);
         names.removeAll(global.stream().map(StoredGlobalIndex::name).toList());
-        BsonDocument reply = locally.apply(command.clone()
-                .append(
-                        "index",
-                        new BsonArray(names.stream().map(BsonString::new).toList())));
+        Supplier<BsonDocument> steps = () -> {
+            dropAll(id, false);
+            dropAll(global, true);
+            return locally.apply(command.clone()
+                    .append(
+                            "index",
+                            new BsonArray(names.stream().map(BsonString::new).toList())));
+        };
+        BsonDocument reply = id.isEmpty() && global.isEmpty() ? steps.get() : locked(steps);
         reply.getDocument("replies")
                 .values()
                 .forEach(shard -> shard.asDocument().append("nIndexesWas", new BsonInt32(before)));
@@ -350,14 +364,13 @@ final class GlobalIndexDdl {
 
     private void dropAll(List<StoredGlobalIndex> indexes, boolean withLocal) {
         for (StoredGlobalIndex index : indexes) {
-            catalog.begin(
+            catalog.update(
                     namespace,
                     index,
                     current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE)
                             .with(
                                     StoredGlobalIndex.DROP_LOCAL,
-                                    BsonBoolean.valueOf(withLocal || current.has(StoredGlobalIndex.DROP_LOCAL))),
-                    operation);
+                                    BsonBoolean.valueOf(withLocal || current.has(StoredGlobalIndex.DROP_LOCAL))));
             var _ = services.driver().abortBuild(namespace, Optional.of(List.of(index.name())), operation);
         }
         for (StoredGlobalIndex index : indexes) {

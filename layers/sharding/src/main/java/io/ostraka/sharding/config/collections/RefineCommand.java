@@ -18,12 +18,15 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.RefineShardKey;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.ShardingOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
@@ -102,26 +105,25 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
                 "refineCollectionShardKey.start",
                 request.namespace.toString(),
                 new BsonDocument("oldKey", row.key().describe()).append("newKey", longer.describe()));
-        return RawDocument.of(services.driver()
-                .run(
-                        new RefineShardKey(new RefineShardKey.Request(
-                                request.namespace,
-                                row.uuid(),
-                                longer,
-                                new Generation(
-                                        services.ids().objectId(),
-                                        services.store().tick()),
-                                services
-                                        .catalog()
-                                        .table(request.namespace)
-                                        .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
-                                                "Collection '%s' was dropped during the operation", request.namespace))
-                                        .shards()
-                                        .stream()
-                                        .sorted()
-                                        .toList(),
-                                row.unique(),
-                                request.checkUniqueness)),
-                        operation));
+        ShardKey key = longer;
+        Supplier<Coordinator> refine = () -> coordinator(request, row, key);
+        return RawDocument.of(services.driver().run(refine.get(), refine, operation));
+    }
+
+    /** The owners can change during the wait for the locks, and a global index build then starts a newer generation. */
+    private Coordinator coordinator(Request request, CollectionRow row, ShardKey key) {
+        List<ShardId> owners = services
+                .catalog()
+                .table(request.namespace)
+                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
+                        "Collection '%s' was dropped during the operation", request.namespace))
+                .shards()
+                .stream()
+                .sorted()
+                .toList();
+        Generation generation =
+                new Generation(services.ids().objectId(), services.store().tick());
+        return new RefineShardKey(new RefineShardKey.Request(
+                request.namespace, row.uuid(), key, generation, owners, row.unique(), request.checkUniqueness));
     }
 }

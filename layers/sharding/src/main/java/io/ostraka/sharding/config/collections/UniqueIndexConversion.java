@@ -107,12 +107,11 @@ final class UniqueIndexConversion {
             var _ = placement.eligibleShards(services.catalog());
         }
         existing.ifPresent(index -> {
-            catalog.begin(
+            catalog.update(
                     namespace,
                     index,
                     current -> current.with(StoredGlobalIndex.DROP, BsonBoolean.TRUE)
-                            .with(StoredGlobalIndex.DROP_LOCAL, BsonBoolean.FALSE),
-                    operation);
+                            .with(StoredGlobalIndex.DROP_LOCAL, BsonBoolean.FALSE));
             var _ = jobs.awaitSettled(namespace, index, operation);
         });
         if (!prepared) {

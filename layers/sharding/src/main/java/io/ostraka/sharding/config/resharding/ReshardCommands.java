@@ -28,6 +28,7 @@ import io.ostraka.sharding.protocol.TrialRequests.DescribeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -171,32 +172,36 @@ public final class ReshardCommands {
                                 ? row.key()
                                 : HashSelection.forCopy(
                                         services, request.wanted().key()));
-        ReshardPlan plan = plan(row, wanted, request.simpleCollation(), operation);
+        ReshardingOperations.Form form = form(row, wanted, request.simpleCollation(), operation);
         Optional<GlobalOption> setting = request.globalUniqueIndexes().or(row::globalUniqueIndexes);
-        if (request.dryRun().isEmpty()) {
-            plan = withGlobalIndexes(plan, row, setting, operation);
-        }
-        if (request.reversibleSeconds().isPresent()) {
-            plan = reversible.addReversal(plan, row, request.reversibleSeconds().getAsLong());
-        }
+        Function<CollectionRow, ReshardPlan> planner = current -> {
+            ReshardPlan plan = copies.plan(current, form);
+            return request.reversibleSeconds().isPresent()
+                    ? reversible.addReversal(
+                            plan, current, request.reversibleSeconds().getAsLong())
+                    : plan;
+        };
         if (request.dryRun().isPresent()) {
+            ReshardPlan plan = planner.apply(row);
             boolean converts = setting.isPresent() && needsConversion(row, plan, operation);
             return new ReshardDryRun(services, plan, converts, operation)
                     .run(request.dryRun().get());
         }
-        var _ = copies.run(plan, request.body(), operation);
+        convertIndexes(form, row, setting, operation);
+        var _ = copies.run(row, planner, request.body(), operation);
         return retainedLayout(namespace);
     }
 
     /** Makes the unique indexes global that the new key requires, while the present key still enforces them. */
-    private ReshardPlan withGlobalIndexes(
-            ReshardPlan plan, CollectionRow row, Optional<GlobalOption> setting, Operation operation) {
+    private void convertIndexes(
+            ReshardingOperations.Form form, CollectionRow row, Optional<GlobalOption> setting, Operation operation) {
         if (setting.isEmpty()) {
-            return plan;
+            return;
         }
+        ReshardPlan plan = copies.plan(row, form);
         boolean converts = needsConversion(row, plan, operation);
         if (!converts && setting.equals(row.globalUniqueIndexes())) {
-            return plan;
+            return;
         }
         // A request that would be rejected must change no index.
         ColocationGroup.reject(services.catalog(), row.namespace(), "reshard or unshard");
@@ -204,10 +209,7 @@ public final class ReshardCommands {
         services.changes()
                 .owners(row.namespace(), row.generation())
                 .forEach(shard -> services.shards().call(shard, describe, operation.deadline()));
-        return copies.plan(
-                uniqueIndexes.convert(row, plan.key(), setting.get(), operation),
-                new ReshardingOperations.Form(
-                        plan.key(), plan.parts(), plan.zones(), plan.simpleCollation(), Purpose.RESHARD));
+        var _ = uniqueIndexes.convert(row, plan.key(), setting.get(), operation);
     }
 
     private boolean needsConversion(CollectionRow row, ReshardPlan plan, Operation operation) {
@@ -236,15 +238,15 @@ public final class ReshardCommands {
             boolean simpleCollation,
             BsonDocument body,
             Operation operation) {
-        ReshardPlan plan = plan(row, wanted, simpleCollation, operation);
-        return copies.run(withGlobalIndexes(plan, row, row.globalUniqueIndexes(), operation), body, operation);
+        ReshardingOperations.Form form = form(row, wanted, simpleCollation, operation);
+        convertIndexes(form, row, row.globalUniqueIndexes(), operation);
+        return copies.run(row, form, body, operation);
     }
 
-    private ReshardPlan plan(
+    private ReshardingOperations.Form form(
             CollectionRow row, ReshardChunks.Wanted wanted, boolean simpleCollation, Operation operation) {
         ReshardChunks chunks = new ReshardChunks(services, row, wanted);
-        ReshardingOperations.Form form = new ReshardingOperations.Form(
+        return new ReshardingOperations.Form(
                 wanted.key(), chunks.parts(operation), chunks.zoneRows(), simpleCollation, Purpose.RESHARD);
-        return copies.plan(row, form);
     }
 }

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 
 /**
@@ -98,7 +100,7 @@ public final class ReshardingOperations {
      * @param body what was asked for: who asks for the same again waits for the end
      */
     public BsonDocument run(CollectionRow row, Form form, BsonDocument body, Operation operation) {
-        return run(plan(row, form), body, operation);
+        return run(row, current -> plan(current, form), body, operation);
     }
 
     ReshardPlan plan(CollectionRow row, Form form) {
@@ -119,16 +121,30 @@ public final class ReshardingOperations {
                 Optional.empty());
     }
 
-    BsonDocument run(ReshardPlan plan, BsonDocument body, Operation operation) {
-
+    /** Plans again under the locks, because a global index build that finishes during the wait starts a new generation. */
+    BsonDocument run(
+            CollectionRow row, Function<CollectionRow, ReshardPlan> planner, BsonDocument body, Operation operation) {
         // A resharding may have started during the sampling.
-        Optional<BsonDocument> same = joined(plan.namespace(), body, operation);
+        Optional<BsonDocument> same = joined(row.namespace(), body, operation);
         if (same.isPresent()) {
             return same.get();
         }
-        List<ShardId> shards =
-                services.catalog().shards().stream().map(ShardRow::id).toList();
-        return services.driver().run(new ReshardCollection(body, plan, shards), operation);
+        Supplier<Coordinator> resharding = () -> new ReshardCollection(
+                body,
+                planner.apply(current(row)),
+                services.catalog().shards().stream().map(ShardRow::id).toList());
+        return services.driver().run(resharding.get(), resharding, operation);
+    }
+
+    private CollectionRow current(CollectionRow row) {
+        return services.catalog()
+                .collection(row.namespace())
+                .filter(now -> now.uuid().equals(row.uuid())
+                        && now.key().equals(row.key())
+                        && now.isUnsplittable() == row.isUnsplittable())
+                .orElseThrow(() -> ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Collection '%s' was dropped or got another shard key during the operation. Retry the operation.",
+                        row.namespace()));
     }
 
     /** Starts the critical section after the clone, even if recipients are behind. @throws CommandException 339, 340 */
