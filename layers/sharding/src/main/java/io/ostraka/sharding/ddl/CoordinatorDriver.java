@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -47,7 +48,8 @@ public final class CoordinatorDriver implements AutoCloseable {
      * @param refusedMillis the time after which a client gets the error of a step that cannot be rolled back
      */
     public record Limits(long firstPauseMillis, long lastPauseMillis, long resultMillis, long refusedMillis) {
-        public static final Limits DEFAULT = new Limits(20, 1_000, 3_600_000, 60_000);
+        public static final Limits DEFAULT =
+                new Limits(20, 1_000, Timeouts.DDL_OUTAGE.millis(), Timeouts.DDL_REJECTED_STEP.millis());
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorDriver.class);

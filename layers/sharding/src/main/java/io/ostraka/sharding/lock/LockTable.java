@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LockTable {
-    public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** An operation counts as long once it has held its locks for this time. */
     static final Duration LONG_OPERATION = Duration.ofSeconds(2);
@@ -110,9 +110,9 @@ public final class LockTable {
         }
     }
 
-    /** Waits for the locks for up to {@link #TIMEOUT}. The operation's deadline or a kill ends the wait too. */
+    /** Waits for the locks for up to {@link Timeouts#LOCK}. The operation's deadline or a kill ends the wait too. */
     public Ticket acquire(LockRequest request, Operation operation) {
-        return acquire(request, operation, TIMEOUT);
+        return acquire(request, operation, Timeouts.LOCK.duration());
     }
 
     public Ticket acquire(LockRequest request, Operation operation, Duration timeout) {
