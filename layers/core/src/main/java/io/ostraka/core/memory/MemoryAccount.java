@@ -152,8 +152,10 @@ public final class MemoryAccount implements AutoCloseable {
         }
     }
 
+    /** Holds room for an expansion that only adds detail or saves time. */
     public boolean tryHoldExpansion(long bytes) {
-        return expand(bytes, false);
+        long more = bytes - expandedBytes();
+        return (more <= 0 || bytes <= STEP_BYTES || pool.hasSpare(more) || closed) && expand(bytes, false);
     }
 
     /** The part of the operators' memory that {@link #holdExpansion} holds. */

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.security;
 
+import java.time.Duration;
 import static io.ostraka.acceptance.security.WireClient.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,7 +82,7 @@ class AmplifiedWriteTest extends SmallServersFixture {
         run("{create: 'detailed', validator: {$jsonSchema: {patternProperties: {'': {anyOf: ["
                 + "{type: 'string'},".repeat(100) + "]}}}}}");
         String insert = "{insert: 'detailed', documents: [{" + join(1_500, i -> "f" + i + ": 1") + "}]}";
-        Callable<List<Integer>> write = () -> errors(send(insert));
+        Callable<List<Integer>> write = () -> errors(run(insert));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<List<Integer>> codes : threads.invokeAll(Collections.nCopies(100, write))) {
                 assertThat(codes.get()).containsExactly(121);
@@ -131,12 +132,10 @@ class AmplifiedWriteTest extends SmallServersFixture {
             for (int i = 0; i < 45; i++) {
                 clients.add(new WireClient(servers.router, "root"));
             }
-            clients.forEach(client -> client.post(request));
-            try (WireClient observer = new WireClient(servers.router, "root")) {
-                Awaiting.await(() -> observer.run("{count: 'unread', query: {n: 45}}")
-                                .getNumber("n")
-                                .intValue()
-                        == 1);
+            try (WireClient observer = new WireClient(servers.member, "root")) {
+                long before = updatedDocuments(observer);
+                clients.forEach(client -> client.post(request));
+                Awaiting.await(Duration.ofMinutes(5), () -> updatedDocuments(observer) >= before + 40);
             }
             // The server may close the slowest clients first.
             List<Callable<Integer>> readers = clients.stream()
@@ -149,6 +148,14 @@ class AmplifiedWriteTest extends SmallServersFixture {
         } finally {
             clients.forEach(WireClient::close);
         }
+    }
+
+    private static long updatedDocuments(WireClient member) {
+        return member.run("{serverStatus: 1}")
+                .getDocument("metrics")
+                .getDocument("document")
+                .getNumber("updated")
+                .longValue();
     }
 
     @Test

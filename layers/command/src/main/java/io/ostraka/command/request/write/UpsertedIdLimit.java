@@ -17,7 +17,7 @@ public final class UpsertedIdLimit {
 
     private int bytes;
 
-    /** Counts a value, and waits for room among the replies. Throws BSONObjectTooLarge past the limit. */
+    /** Counts a value, and charges the request for it. Throws BSONObjectTooLarge past the limit. */
     public void add(BsonValue id) {
         bytes += RawCursor.of(id).valueSize();
         if (bytes > MAX_BYTES) {
