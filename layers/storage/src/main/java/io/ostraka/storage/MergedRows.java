@@ -86,7 +86,7 @@ final class MergedRows implements Rows {
 
     /** Moves to the nearest visible row from the current key. */
     private boolean settle(boolean mayStay) {
-        value = null; // The next read can wait for memory, and the previous value may no longer be counted.
+        value = null; // The request is charged for one value at a time.
         for (boolean inclusive = mayStay; ; inclusive = false) {
             if (!inclusive && isBelowOnKey()) {
                 belowValid = backwards ? below.previous() : below.next();

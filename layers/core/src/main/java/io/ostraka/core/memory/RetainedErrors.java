@@ -24,7 +24,11 @@ public final class RetainedErrors {
 
     /** Encodes an error of this thread's request. Past the limits, it loses its message and the values that it quotes. */
     public static RawDocument encode(BsonDocument error) {
-        RawDocument whole = RawDocument.of(error);
+        return retain(RawDocument.of(error));
+    }
+
+    /** Like {@link #encode}, for an error that is already encoded. */
+    public static RawDocument retain(RawDocument whole) {
         MemoryAccount request = MemoryAccount.current();
         return request.errors().tryAdd(whole, request) ? whole : shorten(whole);
     }

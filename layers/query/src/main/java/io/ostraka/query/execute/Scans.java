@@ -37,7 +37,6 @@ final class Scans {
         @Override
         public Row next() {
             while (true) {
-                // A loop variable would keep a rejected document alive while the next read waits for memory.
                 Source.Stored record = records.next();
                 if (record == null) {
                     return null;

@@ -33,8 +33,10 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
         this.database = database;
         this.request = request;
         this.operation = operation;
-        // Writes record their own effects, and can take that back when a shard rejects them.
-        if (!request.repeatable() && !operation.hasProposed()) {
+        // Writes and transactions record their own effects.
+        if (!request.repeatable()
+                && !operation.hasProposed()
+                && operation.options().txnNumber().isEmpty()) {
             operation.writes().markUnrepeatable();
         }
     }

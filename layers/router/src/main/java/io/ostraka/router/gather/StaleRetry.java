@@ -31,9 +31,11 @@ public final class StaleRetry {
     }
 
     public static boolean isStale(CommandException error) {
-        return error.code() == ErrorCode.STALE_CONFIG
-                || error.code() == ErrorCode.STALE_DB_VERSION
-                || error.code() == ErrorCode.STALE_EPOCH;
+        return isStale(error.code());
+    }
+
+    public static boolean isStale(ErrorCode code) {
+        return code == ErrorCode.STALE_CONFIG || code == ErrorCode.STALE_DB_VERSION || code == ErrorCode.STALE_EPOCH;
     }
 
     /**

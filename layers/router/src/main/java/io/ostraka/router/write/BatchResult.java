@@ -2,6 +2,7 @@ package io.ostraka.router.write;
 
 import io.ostraka.command.request.write.UpsertedIdLimit;
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RetainedErrors;
@@ -65,18 +66,24 @@ final class BatchResult {
                 index, new RawBuilder(32).put("index", index).put("_id", id).build());
     }
 
-    /** @param error as a shard wrote it */
-    void error(int index, BsonDocument error) {
-        BsonDocument mine = error.clone();
-        mine.put("index", new BsonInt32(index));
-        errors.computeIfAbsent(index, _ -> RetainedErrors.encode(mine));
+    /** Takes a shard's error without decoding it, since memory for that could be refused after the write has run. */
+    void error(int index, RawDocument error) {
+        if (!errors.containsKey(index)) {
+            RawBuilder entry = new RawBuilder(error.size()).put("index", index);
+            for (RawCursor field = error.cursor(); field.next(); ) {
+                if (!field.nameEquals("index")) {
+                    entry.element(field);
+                }
+            }
+            errors.put(index, RetainedErrors.retain(entry.build().compact()));
+        }
     }
 
     void error(int index, CommandException error) {
         BsonDocument entry =
                 new BsonDocument("index", new BsonInt32(index)).append("code", new BsonInt32(error.number()));
         error.extra().forEach(entry::putIfAbsent);
-        error(index, entry.append("errmsg", new BsonString(error.getMessage())));
+        error(index, RawDocument.of(entry.append("errmsg", new BsonString(error.getMessage()))));
     }
 
     /** Whether nothing has been done and nothing has failed. */

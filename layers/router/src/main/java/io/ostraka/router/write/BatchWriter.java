@@ -318,15 +318,14 @@ public final class BatchWriter {
         boolean stopped = false;
         for (ShardWriteReply.WriteError error : reply.errors()) {
             int at = error.position();
-            CommandException asException = error.toException();
-            if (StaleRetry.isStale(asException)) {
-                stale = asException;
+            if (StaleRetry.isStale(error.code())) {
+                stale = error.toException();
                 left.add(indexes.get(at));
-            } else if (asException.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
+            } else if (error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
                 relocations.add(batch.only(at));
                 left.add(indexes.get(at));
             } else {
-                result.error(indexes.get(at), error.entry().toBson());
+                result.error(indexes.get(at), error.entry());
                 stopped = ordered;
             }
             if (ordered) {

@@ -4,6 +4,7 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,10 @@ public record ShardWriteReply(
 
     /** An element of {@code writeErrors}. It is decoded on demand, because its details can be large. */
     public record WriteError(int position, RawDocument entry) {
+        ErrorCode code() {
+            return ErrorCode.of((int) number(entry.find("code"))).orElse(ErrorCode.LOCATION);
+        }
+
         CommandException toException() {
             BsonDocument error = entry.toBson();
             error.remove("index");

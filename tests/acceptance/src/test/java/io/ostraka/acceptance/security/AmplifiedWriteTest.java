@@ -1,6 +1,5 @@
 package io.ostraka.acceptance.security;
 
-import java.time.Duration;
 import static io.ostraka.acceptance.security.WireClient.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.message.Message;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -182,8 +182,8 @@ public final class BulkWriteResults {
     }
 
     /**
-     * Builds the reply. Results that fit in it wait for room there, because a cursor fails at once when memory is short,
-     * although the writes have taken effect.
+     * Builds the reply. Results that fit in it need no cursor, for which there may be no room although the writes have taken
+     * effect.
      *
      * @param openCursor returns the first batch of the per-operation results
      */
