@@ -63,7 +63,7 @@ public final class DiskAdmission {
             return;
         }
         if (!local.state().satisfies(required)) {
-            long minimum = Math.max(local.floorBytes(), required == DiskState.NORMAL ? local.reserveBytes() : 0);
+            long minimum = required == DiskState.NORMAL ? local.normalBytes() : local.floorBytes();
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "available disk space of %d bytes is less than the required minimum of %d. %s",
                     local.freeBytes(), minimum, remedy(local.state()));

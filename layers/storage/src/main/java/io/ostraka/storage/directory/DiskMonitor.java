@@ -57,9 +57,14 @@ public final class DiskMonitor {
             return Math.max(0, freeBytes - floorBytes) / WRITE_COPIES;
         }
 
-        /** Returns the free space above the reserve. */
+        /** Returns the free space that {@code NORMAL} needs. Unflushed writes can raise the floor above a fixed reserve. */
+        long normalBytes() {
+            return Math.max(reserveBytes, floorBytes);
+        }
+
+        /** Returns the free space above the reserve and the floor. */
         public long spareBytes() {
-            return Math.max(0, freeBytes - reserveBytes);
+            return Math.max(0, freeBytes - normalBytes());
         }
     }
 
@@ -105,14 +110,13 @@ public final class DiskMonitor {
         if (now.state() != DiskState.NORMAL) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "Cannot spill to %s: available disk space of %d bytes is less than the required minimum of %d. Free some space.",
-                    ballast.directory(), now.freeBytes(), Math.max(now.reserveBytes(), now.floorBytes()));
+                    ballast.directory(), now.freeBytes(), now.normalBytes());
         }
     }
 
-    /** Creates the ballast if as much again stays free above the reserve. Blocks while it writes the file. */
+    /** Creates the ballast if as much again stays spare. Blocks while it writes the file. */
     public void restoreBallast() throws IOException {
-        Status now = status();
-        if (now.state() == DiskState.NORMAL && now.spareBytes() >= 2 * ballast.bytes()) {
+        if (status().spareBytes() >= 2 * ballast.bytes()) {
             ballast.create();
         }
     }

@@ -93,6 +93,16 @@ class DiskMonitorTest {
     }
 
     @Test
+    void aFloorAboveAFixedReserveLeavesNoSpaceForTheBallastOrTheBalancer() throws IOException {
+        monitor.setReserve(100 * MB);
+        measure(new DiskMonitor.Usage(251 * MB, 200 * MB, 0));
+        monitor.restoreBallast();
+
+        assertThat(ballast.file()).doesNotExist();
+        assertThat(monitor.status().spareBytes()).isEqualTo(MB);
+    }
+
+    @Test
     void aBallastThatACrashCutShortIsCompleted() throws IOException {
         Files.write(ballast.file(), new byte[10]);
         monitor.restoreBallast();
