@@ -81,7 +81,6 @@ final class PrimaryTasks {
     }
 
     private void followConfigAndPriorities(Operation operation) {
-
         String logged = "";
         while (true) {
             try {
@@ -102,6 +101,7 @@ final class PrimaryTasks {
             try {
                 operation.sleep(RECONFIGURATION_INTERVAL);
                 set.leadershipPolicy().pollAsPrimary(operation);
+                operation.checkAlive(); // A handover is not an incomplete reconfiguration.
             } catch (CommandException steppedDown) {
                 return;
             }
