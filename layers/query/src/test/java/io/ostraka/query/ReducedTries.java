@@ -7,10 +7,10 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** Runs a fifth of each property's tries, but at least 40, outside the long suite. Registered as a service. */
+/** Runs a tenth of each property's tries, but at least 25, outside the long suite. Registered as a service. */
 public final class ReducedTries implements AroundPropertyHook {
-    private static final int DIVISOR = 5;
-    private static final int MIN_TRIES = 40;
+    private static final int DIVISOR = 10;
+    private static final int MIN_TRIES = 25;
 
     @Override
     public PropagationMode propagateTo() {

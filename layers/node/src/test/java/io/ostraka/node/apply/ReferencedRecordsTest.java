@@ -41,13 +41,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applies the same log to a store with oplog references and to one without. Readers must see no difference. */
 class ReferencedRecordsTest {
@@ -162,8 +163,12 @@ class ReferencedRecordsTest {
         assertNothingLeaks();
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Boolean.getBoolean("ostraka.long") ? 3 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void randomHistoriesReadAlikeAndLeakNothing(int seed) {
         Random random = new Random(seed);
         long references = 0;

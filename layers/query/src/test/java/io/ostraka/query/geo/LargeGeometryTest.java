@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LargeGeometryTest {
@@ -43,6 +44,7 @@ class LargeGeometryTest {
     }
 
     @Test
+    @Tag("long")
     void aLineCrossesAPolygonMillionsOfTimes() {
         try (MemoryAccount request = request()) {
             Geometry comb =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.IOException;
@@ -23,10 +24,10 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StartAndCloseTest {
-    private static final int TIMES = 20;
+    private static final int TIMES = TestSize.of(8, 20);
 
     @Test
-    void twentyClustersLeaveNothing() throws IOException {
+    void manyClustersLeaveNothing() throws IOException {
         startAndUse();
         Set<String> threads = platformThreads();
         long handles = openHandles();

@@ -32,7 +32,7 @@ class ParserFuzzTest {
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(corpus.resolve("seed" + i), seeds.get(i));
         }
-        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(1_000, 200_000));
+        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(300, 200_000));
         Path log = Path.of("target", "fuzz.log");
         Process jazzer = new ProcessBuilder(ChildProcess.command(
                         ChildProcess.classPath(),

@@ -74,7 +74,7 @@ class OversizedInputTest extends SmallServersFixture {
                     try (WireClient client = new WireClient(host, user)) {
                         for (CommandFields.Target target : fields.of(name, client)) {
                             for (Distortion distortion : Distortion.values()) {
-                                if (random.nextInt(TestSize.of(200, 1)) == 0) {
+                                if (random.nextInt(TestSize.of(500, 1)) == 0) {
                                     distort(
                                             client,
                                             target,
