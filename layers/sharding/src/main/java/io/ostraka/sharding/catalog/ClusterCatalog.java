@@ -86,6 +86,11 @@ public final class ClusterCatalog {
         return indexLocks;
     }
 
+    /** Writes an entry of {@code config.changelog} that accompanies no catalog change. */
+    public void log(String what, String namespace, BsonDocument details) {
+        store.commit(List.of(changelog.change(what, namespace, details)));
+    }
+
     CatalogStore store() {
         return store;
     }

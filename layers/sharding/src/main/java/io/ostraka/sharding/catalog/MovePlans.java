@@ -28,18 +28,16 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The plans of the mover and their decisions.
+ * Stores migrations and their decisions in {@code config.movePlans}. A {@link MovePlan} exists from before the copy starts until
+ * the donor and the recipient have finished.
  *
- * <p><b>What is stored.</b> {@code config.movePlans}: one {@link MovePlan} from before anything is copied until donor
- * and recipient have nothing more to do for it.
- *
- * <p><b>States.</b> open, committed, aborted. {@link #commit} and {@link #settle} are the only ways out of open, and
- * both answer what is recorded: whoever asks, however often, hears the same.
- *
- * <p><b>On failover.</b> The next leader reads the plans that are there and asks their donors to go on.
+ * <p>Only {@link #commit} and {@link #abortIfOpen} decide an open plan. Both are idempotent and return the stored decision. After a
+ * failover, the new config server primary asks the donors of the stored plans to resume.
  */
+@NullMarked
 public final class MovePlans {
     public static final String PLANS = "movePlans";
 
@@ -48,20 +46,20 @@ public final class MovePlans {
 
     private final ClusterCatalog catalog;
     private final Map<UUID, LockTable.Ticket> tickets = new ConcurrentHashMap<>();
-    private final Map<UUID, String> reasons = new ConcurrentHashMap<>();
+    private final Map<UUID, String> abortReasons = new ConcurrentHashMap<>();
 
     public MovePlans(ClusterCatalog catalog) {
         this.catalog = catalog;
     }
 
-    /** Plans that are not finished, decided or not. */
+    /** Returns the unfinished plans, including decided ones. */
     public List<MovePlan> all() {
         return catalog.store().find(PLANS, new BsonDocument()).stream()
                 .map(MovePlan::of)
                 .toList();
     }
 
-    /** Those of a collection: none of it is being opened meanwhile. */
+    /** Returns the unfinished plans of a collection, waiting for one that is being stored. */
     public List<MovePlan> of(Namespace namespace) {
         return catalog.locked(
                 namespace,
@@ -193,7 +191,7 @@ public final class MovePlans {
 
     private void hold(MovePlan plan, LockTable.Ticket ticket) {
         tickets.put(plan.id(), ticket);
-        ticket.onAbort(() -> settle(plan.id(), ABORTED_BY_DDL));
+        ticket.onAbort(() -> abortIfOpen(plan.id(), ABORTED_BY_DDL));
     }
 
     private static LockRequest locksOf(MovePlan plan) {
@@ -210,15 +208,14 @@ public final class MovePlans {
     }
 
     /**
-     * Moves the ownership, if the plan is open and everything is still as it says; records an abort if it is open and
-     * something is not.
+     * Transfers the range of an open plan to the recipient, or aborts the plan if the collection or its chunks no longer match it.
+     * Throws NoSuchKey for a finished or unknown plan.
      *
-     * @return what is recorded, now or earlier
-     * @throws io.ostraka.core.error.CommandException 4 NoSuchKey for a plan that is finished or never was
+     * @return the stored decision, which may be an earlier one
      */
     public Decision commit(UUID id, BsonDocument details) {
-        MovePlan named = require(id);
-        return catalog.locked(named.namespace(), () -> {
+        MovePlan stored = require(id);
+        return catalog.locked(stored.namespace(), () -> {
             MovePlan plan = require(id);
             if (plan.decision() != Decision.OPEN) {
                 return plan.decision();
@@ -236,47 +233,48 @@ public final class MovePlans {
         });
     }
 
-    private void commit(MovePlan plan, CollectionPlacement placement, List<ChunkRow> old, BsonDocument details) {
+    private void commit(
+            MovePlan plan, CollectionPlacement placement, List<ChunkRow> overlapping, BsonDocument details) {
         ShardKey key = placement.row().key();
         KeyRange range = range(key, plan.min(), plan.max());
         BsonTimestamp now = catalog.store().tick();
         long version = placement.nextMajor();
-        List<ChunkRow> come = new ArrayList<>();
+        List<ChunkRow> added = new ArrayList<>();
         List<ChunkRow> staying = new ArrayList<>();
-        for (ChunkRow row : old) {
-            boolean cutBelow = !range.contains(row.range().min());
-            boolean cutAbove = Arrays.compareUnsigned(row.range().max(), range.max()) > 0;
-            BsonDocument min = cutBelow ? plan.min() : row.min();
-            BsonDocument max = cutAbove ? plan.max() : row.max();
-            if (cutBelow) {
+        for (ChunkRow row : overlapping) {
+            boolean splitBelow = !range.contains(row.range().min());
+            boolean splitAbove = Arrays.compareUnsigned(row.range().max(), range.max()) > 0;
+            BsonDocument min = splitBelow ? plan.min() : row.min();
+            BsonDocument max = splitAbove ? plan.max() : row.max();
+            if (splitBelow) {
                 staying.add(row.part(catalog.ids().objectId(), key, row.min(), min, 0));
             }
-            if (cutAbove) {
+            if (splitAbove) {
                 staying.add(row.part(catalog.ids().objectId(), key, max, row.max(), 0));
             }
-            ChunkRow part = cutBelow || cutAbove ? row.part(catalog.ids().objectId(), key, min, max, 0) : row;
-            come.add(part.movedTo(plan.to(), version++, now));
+            ChunkRow part = splitBelow || splitAbove ? row.part(catalog.ids().objectId(), key, min, max, 0) : row;
+            added.add(part.movedTo(plan.to(), version++, now));
         }
-        List<ChunkRow> gone = new ArrayList<>(old);
+        List<ChunkRow> removed = new ArrayList<>(overlapping);
         if (staying.isEmpty()) {
-            // One chunk that stays gets the new major too, so that requests with the donor's old version are refused.
+            // One chunk that stays gets the new major version too, so that the donor's old version is stale.
             placement.rows().stream()
                     .filter(row -> row.shard().equals(plan.from()) && !range.covers(row.range()))
                     .findFirst()
                     .ifPresent(row -> {
-                        gone.add(row);
+                        removed.add(row);
                         staying.add(row);
                     });
         }
         for (ChunkRow row : staying) {
-            come.add(row.at(version++));
+            added.add(row.at(version++));
         }
         BsonDocument log = plan.brief();
         log.putAll(details);
         catalog.replace(
                 placement,
-                gone,
-                come,
+                removed,
+                added,
                 List.of(
                         new CatalogStore.Change.Put(
                                 PLANS, plan.decided(Decision.COMMITTED).toBson()),
@@ -285,33 +283,31 @@ public final class MovePlans {
     }
 
     /**
-     * Records an abort if the plan is still open.
+     * Aborts a plan unless it is already decided.
      *
-     * @return what is recorded; aborted for a plan that is not there any more, since a committed one stays until its donor has finished
+     * @return the stored decision; aborted for a missing plan, because a committed one is kept until its donor has finished
      */
-    public Decision settle(UUID id, String why) {
-        Optional<MovePlan> named = get(id);
-        if (named.isEmpty()) {
+    public Decision abortIfOpen(UUID id, String reason) {
+        Optional<MovePlan> stored = get(id);
+        if (stored.isEmpty()) {
             return Decision.ABORTED;
         }
-        return catalog.locked(named.get().namespace(), () -> {
-            MovePlan plan = get(id).orElse(named.get().decided(Decision.ABORTED));
-            return plan.decision() == Decision.OPEN ? abort(plan, why) : plan.decision();
+        return catalog.locked(stored.get().namespace(), () -> {
+            MovePlan plan = get(id).orElse(stored.get().decided(Decision.ABORTED));
+            return plan.decision() == Decision.OPEN ? abort(plan, reason) : plan.decision();
         });
     }
 
     /**
-     * What is recorded, for a donor that knows nothing of the plan: it may have done its part and forgotten. The plan is stored
-     * once more, which a leader cannot that was replaced without knowing it.
-     *
-     * @return aborted for a plan that is not there any more
+     * Returns the decision to a donor that has no record of the plan; aborted for a missing plan. Writes the plan again, which
+     * fails on a deposed config server primary.
      */
     public Decision decision(UUID id) {
-        Optional<MovePlan> named = get(id);
-        if (named.isEmpty()) {
+        Optional<MovePlan> stored = get(id);
+        if (stored.isEmpty()) {
             return Decision.ABORTED;
         }
-        return catalog.locked(named.get().namespace(), () -> {
+        return catalog.locked(stored.get().namespace(), () -> {
             Optional<MovePlan> plan = get(id);
             plan.ifPresent(
                     found -> catalog.store().commit(List.of(new CatalogStore.Change.Put(PLANS, found.toBson()))));
@@ -319,15 +315,15 @@ public final class MovePlans {
         });
     }
 
-    /** Why a plan was aborted here, until it is finished. Its donor may know only that it was. */
+    /** Returns the reason of an unfinished plan that this primary has aborted. The donor may not know it. */
     public Optional<String> reason(UUID id) {
-        return Optional.ofNullable(reasons.get(id));
+        return Optional.ofNullable(abortReasons.get(id));
     }
 
-    private Decision abort(MovePlan plan, String why) {
-        reasons.put(plan.id(), why);
+    private Decision abort(MovePlan plan, String reason) {
+        abortReasons.put(plan.id(), reason);
         BsonDocument log = plan.brief();
-        log.put("errmsg", new BsonString(why));
+        log.put("errmsg", new BsonString(reason));
         catalog.store()
                 .commit(List.of(
                         new CatalogStore.Change.Put(
@@ -337,7 +333,7 @@ public final class MovePlans {
         return Decision.ABORTED;
     }
 
-    /** Forgets a decided plan: donor and recipient have nothing more to do for it. */
+    /** Deletes a decided plan and releases its locks, once the donor and the recipient have finished. */
     public void finish(UUID id, BsonDocument details) {
         Optional<MovePlan> plan = get(id);
         if (plan.isEmpty()) {
@@ -346,7 +342,7 @@ public final class MovePlans {
         }
         Check.that(plan.get().decision() != Decision.OPEN, "a plan is decided before it is finished");
         BsonString note = new BsonString(plan.get().decision() == Decision.COMMITTED ? "success" : "aborted");
-        reasons.remove(id);
+        abortReasons.remove(id);
         BsonDocument from = plan.get().brief();
         from.putAll(details);
         from.put("note", note);
@@ -355,13 +351,13 @@ public final class MovePlans {
         catalog.store()
                 .commit(List.of(
                         new CatalogStore.Change.Delete(PLANS, new BsonBinary(id)),
-                        entry(plan.get(), plan.get().from(), "moveChunk.from", from),
-                        entry(plan.get(), plan.get().to(), "moveChunk.to", to)));
+                        changelogEntry(plan.get(), plan.get().from(), "moveChunk.from", from),
+                        changelogEntry(plan.get(), plan.get().to(), "moveChunk.to", to)));
         Optional.ofNullable(tickets.remove(id)).ifPresent(LockTable.Ticket::close);
     }
 
-    /** In the name of the shard that has done it, as long as it is in the cluster. */
-    private CatalogStore.Change entry(MovePlan plan, ShardId shard, String what, BsonDocument details) {
+    /** Returns a changelog entry that is attributed to the shard, unless that has been removed. */
+    private CatalogStore.Change changelogEntry(MovePlan plan, ShardId shard, String what, BsonDocument details) {
         String namespace = plan.namespace().toString();
         return catalog.shards().stream()
                 .filter(row -> row.id().equals(shard))

@@ -37,6 +37,7 @@ import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.ChunkQueries;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
+import io.ostraka.sharding.config.collections.ClusterRename;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.GlobalIndexService;
 import io.ostraka.sharding.config.collections.GlobalUniqueIndexes;
@@ -50,6 +51,10 @@ import io.ostraka.sharding.config.databases.MovePrimaryCommand;
 import io.ostraka.sharding.config.databases.PrimaryMoves;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.resharding.ReshardCommands;
+import io.ostraka.sharding.config.resharding.ReshardingOperations;
+import io.ostraka.sharding.config.services.CollectionDrops;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.CollectionTracker;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.config.services.ShardingSettings;
@@ -117,6 +122,7 @@ public final class ConfigServer implements AutoCloseable {
     private final PendingSteps shards;
     private final Zones zones;
     private final ChunkMigrations moves;
+    private final CollectionDdlCommands collectionDdl;
     private final LoadInputs loads;
     private final Balancer balancer;
     private final AutoMerger merger;
@@ -148,6 +154,10 @@ public final class ConfigServer implements AutoCloseable {
                 CoordinatorDriver.Limits.DEFAULT,
                 this::execute);
         MigrationRunner runner = new MigrationRunner(catalog, plans, shards, parts.clock(), this::execute);
+        CollectionLookup lookup = new CollectionLookup(catalog, shards);
+        CollectionTracker tracker =
+                new CollectionTracker(catalog, parts.store(), driver, shards, parts.clock(), parts.ids());
+        CollectionDrops drops = new CollectionDrops(catalog, lookup, driver, parts.ids());
         services = new ConfigServices(
                 parts.store(),
                 catalog,
@@ -160,6 +170,9 @@ public final class ConfigServer implements AutoCloseable {
                 driver,
                 runner,
                 shards,
+                lookup,
+                tracker,
+                drops,
                 (address, database, command, deadline) -> parts.client()
                         .run(
                                 address,
@@ -170,7 +183,12 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 parts.ids());
         zones = new Zones(parts.store(), services.splits());
-        moves = new ChunkMigrations(services, zones);
+        moves = new ChunkMigrations(
+                catalog, plans, runner, services.splits(), zones, services.settings(), driver, shards, parts.clock());
+        ClusterRename rename =
+                new ClusterRename(catalog, parts.store(), lookup, tracker, driver, parts.ids(), untilClosed);
+        collectionDdl =
+                new CollectionDdlCommands(catalog, parts.store(), changes, lookup, drops, rename, driver, untilClosed);
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
         splitSettings = new SplitSettingsPublisher(services);
         merger = new AutoMerger(services, zones, parts.balancer());
@@ -186,13 +204,20 @@ public final class ConfigServer implements AutoCloseable {
     private final class Steps implements DatabaseSteps {
         @Override
         public void movePrimary(String database, ShardId from, ShardId to, boolean onlyFromThere) {
-            new PrimaryMoves(services, moves, untilClosed.task("movePrimary", Deadline.never(parts.clock())))
+            new PrimaryMoves(
+                            services.catalog(),
+                            parts.store(),
+                            services.changes(),
+                            services.tracker(),
+                            moves,
+                            shards,
+                            untilClosed.task("movePrimary", Deadline.never(parts.clock())))
                     .movePrimary(database, from, to, onlyFromThere);
         }
 
         @Override
         public void dropDatabase(String database) {
-            var _ = new CollectionDdlCommands(services, untilClosed).runDropSteps(database);
+            var _ = collectionDdl.runDropSteps(database);
         }
     }
 
@@ -261,11 +286,6 @@ public final class ConfigServer implements AutoCloseable {
         return clusterId;
     }
 
-    /** Ends the balancer's pause: something may be out of balance. */
-    public void wakeBalancer() {
-        balancer.wake();
-    }
-
     /** Tells every shard where the config servers are, whenever that has changed. */
     private void tellShards() {
         String told = "";
@@ -327,7 +347,8 @@ public final class ConfigServer implements AutoCloseable {
 
     /** What runs here for the cluster, for {@code $currentOp}. */
     public List<BsonDocument> running() {
-        return new RunningChanges(services).rows();
+        return new RunningDdlOperations(parts.store(), services.locks(), services.driver(), shards, parts.clock())
+                .describe();
     }
 
     /** What a config server's primary adds to {@code serverStatus.shardingStatistics}. */
@@ -356,7 +377,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new ChunkCommitCommands(services, moves).all());
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
-        all.addAll(new CollectionDdlCommands(services, untilClosed).all());
+        all.addAll(collectionDdl.all());
         all.add(leases.command());
         all.add(shards.command());
         MigrationBlockers blockers = new MigrationBlockers(services, moves, balancer, this::execute);
@@ -368,14 +389,35 @@ public final class ConfigServer implements AutoCloseable {
         GlobalUniqueIndexes uniqueIndexes = new GlobalUniqueIndexes(services, globalIndexes);
         ShardCollectionCommand sharding = new ShardCollectionCommand(services, zones, uniqueIndexes, moves);
         all.add(sharding);
-        ReshardCommands resharding = new ReshardCommands(services, uniqueIndexes);
-        all.add(new SetShardKeyCommand(services, sharding, resharding));
+        ReshardingOperations copies = new ReshardingOperations(
+                services.catalog(),
+                parts.store(),
+                services.reshardings(),
+                services.driver(),
+                parts.clock(),
+                parts.ids());
+        ReshardCommands resharding = new ReshardCommands(services, uniqueIndexes, copies);
+        all.add(new SetShardKeyCommand(services, sharding, resharding, copies));
         all.addAll(new CollectionBalancingCommands(services, zones).all());
-        all.add(new RefineCommand(services, uniqueIndexes));
+        all.add(new RefineCommand(
+                services.catalog(),
+                parts.store(),
+                services.lookup(),
+                services.driver(),
+                shards,
+                parts.ids(),
+                uniqueIndexes));
         all.add(new MovePrimaryCommand(services));
-        all.addAll(new MoveCollectionCommands(services, moves).all());
+        all.addAll(new MoveCollectionCommands(services, moves, copies).all());
         all.addAll(resharding.all());
-        all.add(ChangeCollectionCommand.of(services, globalIndexes));
+        all.add(new ChangeCollectionCommand(
+                        services.catalog(),
+                        services.changes(),
+                        services.lookup(),
+                        services.driver(),
+                        shards,
+                        globalIndexes)
+                .command());
         all.add(globalIndexes.expireCommand());
         all.add(CheckMetadataCommand.of(services));
         AddShardCommand adding = new AddShardCommand(services, () -> clusterId, parts.connectionString());

@@ -104,7 +104,7 @@ final class HandWrittenRows {
                                 row.put(name, value);
                             }
                         }));
-        services.log("setSwitches", request.namespace().toString(), request.switches());
+        services.catalog().log("setSwitches", request.namespace().toString(), request.switches());
         return new BsonDocument("changed", BsonBoolean.valueOf(changed));
     }
 }

@@ -92,7 +92,7 @@ class ClusterCatalogTest {
                         e -> assertThat(e.code().number()).isEqualTo(117));
         PlacementVersion donorBefore = table().versionOf(A);
         assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.COMMITTED);
-        assertThat(plans.settle(plan.id(), "late")).isEqualTo(Decision.COMMITTED);
+        assertThat(plans.abortIfOpen(plan.id(), "late")).isEqualTo(Decision.COMMITTED);
         assertThat(table().ownerOf(KEY.before(List.of(new org.bson.BsonInt32(7)))))
                 .isEqualTo(B);
         assertThat(table().versionOf(A).agreesWith(donorBefore)).isFalse();
@@ -105,7 +105,7 @@ class ClusterCatalogTest {
     void anAbortedPlanNeverCommits() {
         MovePlan plan = plans.open(THINGS, KEY.lowestBound(), KEY.highestBound(), B, false)
                 .orElseThrow();
-        assertThat(plans.settle(plan.id(), "test")).isEqualTo(Decision.ABORTED);
+        assertThat(plans.abortIfOpen(plan.id(), "test")).isEqualTo(Decision.ABORTED);
         assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.ABORTED);
         assertThat(table().shards()).containsExactly(A);
     }
@@ -176,7 +176,7 @@ class ClusterCatalogTest {
         assertThat(resumed.restoreLocks()).containsExactly(plan);
         assertThat(locks.isBlocked(LockRequest.drop(THINGS))).isTrue();
         assertThat(locks.countUsing(B)).isOne();
-        resumed.settle(plan.id(), "test");
+        resumed.abortIfOpen(plan.id(), "test");
         List.of(resumed, plans).forEach(each -> each.finish(plan.id(), new BsonDocument()));
         assertThat(locks.isBlocked(LockRequest.drop(THINGS))).isFalse();
 

@@ -3,7 +3,7 @@ package io.ostraka.backup.ddl;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.output.OutCollection;
-import io.ostraka.sharding.config.collections.CollectionDdlCommands;
+import io.ostraka.sharding.config.services.CollectionDrops;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
@@ -140,7 +140,7 @@ final class DdlAssembler {
 
     private Draft begin(DdlStep step, Optional<BsonDocument> announcement) {
         Draft draft = new Draft(step);
-        draft.commandId = announcement.map(details -> details.get(CollectionDdlCommands.COMMAND_ID));
+        draft.commandId = announcement.map(details -> details.get(CollectionDrops.COMMAND_ID));
         if (step.name().equals("dropDatabase") || draft.command.equals("renameCollection")) {
             absorbDrops(draft);
         }

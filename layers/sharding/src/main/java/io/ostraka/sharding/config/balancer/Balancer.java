@@ -163,9 +163,9 @@ public final class Balancer implements AutoCloseable {
         moves.splitAtZones();
         Map<ShardId, MigrationRunner.Outcome> followers = new Colocation(services, moves).follow();
         followers.forEach((donor, outcome) ->
-                moves.ended(donor, outcome.decision() == Decision.COMMITTED ? "" : outcome.reason()));
+                moves.recordOutcome(donor, outcome.decision() == Decision.COMMITTED ? "" : outcome.reason()));
         boolean followed = followers.values().stream().anyMatch(outcome -> outcome.decision() == Decision.COMMITTED);
-        ClusterState state = withFailingLast(moves.gather());
+        ClusterState state = withFailingLast(moves.clusterState());
         ClusterLoad load = loads.load(state, Set.of());
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
         List<BalancerPolicy.Move> wanted = plan.moves();
@@ -184,7 +184,7 @@ public final class Balancer implements AutoCloseable {
             try {
                 BsonDocument bounds =
                         loads.bounds(move.collection(), move.part().range(), load.samples());
-                moves.begin(move).ifPresent(outcome -> begun.add(new Begun(move, bounds, outcome)));
+                moves.start(move).ifPresent(outcome -> begun.add(new Begun(move, bounds, outcome)));
             } catch (CommandException e) {
                 if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS) {
                     error = e.getMessage(); // that a user moves something there meanwhile is no failure
@@ -195,7 +195,7 @@ public final class Balancer implements AutoCloseable {
         for (Begun each : begun) {
             MigrationRunner.Outcome outcome = each.outcome.join();
             boolean committed = outcome.decision() == Decision.COMMITTED;
-            moves.ended(each.move.from(), committed ? "" : outcome.reason());
+            moves.recordOutcome(each.move.from(), committed ? "" : outcome.reason());
             failing.remove(each.move.collection().uuid());
             if (committed) {
                 moved.add(each);
@@ -245,10 +245,10 @@ public final class Balancer implements AutoCloseable {
                     .run(
                             new MovePrimary(next.get().name(), from, to.get(), true),
                             Operation.ofProcess("movePrimary", "admin", Deadline.never(services.clock())));
-            moves.ended(from, "");
+            moves.recordOutcome(from, "");
             return true;
         } catch (CommandException failed) {
-            moves.ended(from, failed.getMessage());
+            moves.recordOutcome(from, failed.getMessage());
             throw failed;
         }
     }

@@ -84,14 +84,14 @@ public final class BalancerCommands {
 
     private BsonDocument start(int one, Operation operation) {
         services.settings().switchBalancer(true);
-        services.log("balancer.start", "", new BsonDocument());
+        services.catalog().log("balancer.start", "", new BsonDocument());
         balancer.wake();
         return new BsonDocument();
     }
 
     private BsonDocument stop(int one, Operation operation) {
         services.settings().switchBalancer(false);
-        services.log("balancer.stop", "", new BsonDocument());
+        services.catalog().log("balancer.stop", "", new BsonDocument());
         if (!balancer.awaitNoRound(
                 operation.deadline().atMost(Timeouts.BALANCER_STOP.millis()).nanosLeft())) {
             throw MAX_TIME_MS_EXPIRED.because("The balancer is disabled, but waiting for its current round timed out");
@@ -111,7 +111,7 @@ public final class BalancerCommands {
 
     private BsonDocument collectionStatus(StatusRequest request, Operation operation) {
         Namespace namespace = request.namespace();
-        ClusterState state = moves.gather();
+        ClusterState state = moves.clusterState();
         ClusterState.Collection collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst()

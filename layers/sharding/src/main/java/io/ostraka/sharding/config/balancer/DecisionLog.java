@@ -64,7 +64,7 @@ final class DecisionLog {
     }
 
     private void log(String what, Namespace namespace, BsonDocument details) {
-        services.log(what, namespace.toString(), details);
+        services.catalog().log(what, namespace.toString(), details);
         RawDocument entry = RawDocument.of(details.clone()
                 .append("ns", new BsonString(namespace.toString()))
                 .append("time", new BsonDateTime(services.clock().wallMillis())));

@@ -52,7 +52,8 @@ public final class ChunkCommitCommands {
                 CommandSpec.internal(CommitMoveRequest.NAME, CommandRequirements.Kind.CONTROL, CommitMoveRequest::parse)
                         .handle((request, _) -> decision(services.plans().commit(request.plan(), request.details()))),
                 CommandSpec.internal(SettleMoveRequest.NAME, CommandRequirements.Kind.CONTROL, SettleMoveRequest::parse)
-                        .handle((request, _) -> decision(services.plans().settle(request.plan(), request.reason()))),
+                        .handle((request, _) ->
+                                decision(services.plans().abortIfOpen(request.plan(), request.reason()))),
                 CommandSpec.internal(
                                 MoveDecisionRequest.NAME, CommandRequirements.Kind.CONTROL, MoveDecisionRequest::parse)
                         .handle((request, _) -> decision(services.plans().decision(request.plan()))),

@@ -14,11 +14,13 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ChunkSplits;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -26,14 +28,16 @@ import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
+import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
+import io.ostraka.sharding.remote.ShardCaller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -46,30 +50,56 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Starts chunk migrations for users, the auto-splitter and the balancer.
  */
+@NullMarked
 public final class ChunkMigrations {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkMigrations.class);
 
-    /** How long a shard may take to say how many bytes it holds. */
-    private static final long SIZES_MILLIS = 30_000;
+    /** The timeout of a request for the data sizes of a shard. */
+    private static final long DATA_SIZES_TIMEOUT_MILLIS = 30_000;
 
-    private final ConfigServices services;
-    private final Zones zones;
-    /** Why the balancer's last move away from a shard was given up, until one succeeds. */
+    /** The reason of each donor's last failed balancer migration, until one succeeds. */
     private final Map<ShardId, String> failures = new ConcurrentHashMap<>();
 
-    public ChunkMigrations(ConfigServices services, Zones zones) {
-        this.services = services;
+    private final ClusterCatalog catalog;
+    private final MovePlans plans;
+    private final MigrationRunner runner;
+    private final ChunkSplits splits;
+    private final Zones zones;
+    private final ShardingSettings settings;
+    private final CoordinatorDriver driver;
+    private final ShardCaller shards;
+    private final Clock clock;
+
+    public ChunkMigrations(
+            ClusterCatalog catalog,
+            MovePlans plans,
+            MigrationRunner runner,
+            ChunkSplits splits,
+            Zones zones,
+            ShardingSettings settings,
+            CoordinatorDriver driver,
+            ShardCaller shards,
+            Clock clock) {
+        this.catalog = catalog;
+        this.plans = plans;
+        this.runner = runner;
+        this.splits = splits;
         this.zones = zones;
+        this.settings = settings;
+        this.driver = driver;
+        this.shards = shards;
+        this.clock = clock;
     }
 
-    /** Notes how a move of the balancer has ended. @param failure why it was given up; empty if it was not */
-    public void ended(ShardId from, String failure) {
+    /** Records the outcome of a balancer migration. {@code failure} is empty after a success. */
+    public void recordOutcome(ShardId from, String failure) {
         if (failure.isEmpty()) {
             failures.remove(from);
         } else {
@@ -82,16 +112,16 @@ public final class ChunkMigrations {
         failures.clear();
     }
 
-    /** Why the balancer's last move away from a shard was given up, if it was. */
+    /** Returns the reason if the last balancer migration from a shard has failed. */
     public Optional<String> lastFailure(ShardId from) {
         return Optional.ofNullable(failures.get(from));
     }
 
     /** Splits chunks at the edges of zones. */
     public void splitAtZones() {
-        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+        for (CollectionRow row : catalog.collections(Optional.empty())) {
             if (!row.isUnsplittable()) {
-                zones.splitAtEdges(row, services.catalog().chunks(row.namespace()));
+                zones.splitAtEdges(row, catalog.chunks(row.namespace()));
             }
         }
     }
@@ -119,12 +149,12 @@ public final class ChunkMigrations {
             boolean waitForDelete,
             Operation operation) {
         // A retried request finds its first attempt running. After that, nothing is left to move unless it aborted.
-        for (MovePlan same : services.plans().of(namespace)) {
+        for (MovePlan same : plans.of(namespace)) {
             if (same.min().equals(min) && same.max().equals(max) && same.to().equals(to)) {
                 var _ = await(same, operation);
             }
         }
-        Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete, operation);
+        Optional<MovePlan> plan = plans.open(namespace, min, max, to, waitForDelete, operation);
         if (plan.isEmpty()) {
             return true;
         }
@@ -138,9 +168,9 @@ public final class ChunkMigrations {
     }
 
     private MigrationRunner.Outcome await(MovePlan plan, Operation operation) {
-        CompletableFuture<MigrationRunner.Outcome> running = services.moves().run(plan);
+        CompletableFuture<MigrationRunner.Outcome> running = runner.run(plan);
         while (!operation.waitFor(running, Timeouts.DDL_OUTAGE.nanos())) {
-            Optional<String> outage = services.shards().recentOutage();
+            Optional<String> outage = shards.recentOutage();
             if (outage.isPresent()) {
                 throw MAX_TIME_MS_EXPIRED.because(
                         "operation exceeded time limit: %s; the migration continues in the background", outage.get());
@@ -154,8 +184,7 @@ public final class ChunkMigrations {
      * the balancer distributes it.
      */
     public void distribute(Namespace namespace, UUID uuid, List<ReshardPlan.Part> chunks, Operation operation) {
-        Optional<Generation> generation = services.catalog()
-                .collection(namespace)
+        Optional<Generation> generation = catalog.collection(namespace)
                 .filter(row -> row.uuid().equals(uuid))
                 .map(CollectionRow::generation);
         if (generation.isEmpty()) {
@@ -172,14 +201,11 @@ public final class ChunkMigrations {
                     points.add(chunks.get(next++).min());
                 }
                 if (next < chunks.size()) {
-                    var _ = services.splits()
-                            .split(
-                                    namespace,
-                                    generation,
-                                    List.of(chunks.get(next).min()));
+                    var _ = splits.split(
+                            namespace, generation, List.of(chunks.get(next).min()));
                 }
                 move(namespace, first.min(), chunks.get(next - 1).max(), first.shard(), false, operation);
-                var _ = services.splits().split(namespace, generation, points);
+                var _ = splits.split(namespace, generation, points);
             }
         } catch (CommandException e) {
             operation.checkAlive();
@@ -192,122 +218,110 @@ public final class ChunkMigrations {
         }
     }
 
-    /** Begins to move the chunk at the top of a rising key to the shard with the least data; does not wait. */
+    /** Starts migrating the top chunk of a monotonically increasing key to the shard with the least data. */
     boolean moveTop(Namespace namespace, BsonDocument min, BsonDocument max) {
-        boolean wanted = services.settings().balancerOn()
-                && services.settings().inWindow(services.clock().wallMillis())
-                && services.catalog()
-                        .collection(namespace)
-                        .map(CollectionRow::mayBalance)
-                        .orElse(false);
-        if (!wanted || ColocationGroup.of(services.catalog(), namespace).isPresent()) {
+        boolean wanted = settings.balancerOn()
+                && settings.inWindow(clock.wallMillis())
+                && catalog.collection(namespace).map(CollectionRow::mayBalance).orElse(false);
+        if (!wanted || ColocationGroup.of(catalog, namespace).isPresent()) {
             return false;
         }
-        ClusterState state = gather();
+        ClusterState state = clusterState();
         Optional<ClusterState.Collection> collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst();
-        Optional<ShardId> least = collection.flatMap(found -> {
+        Optional<ShardId> recipient = collection.flatMap(found -> {
             ShardKey key = found.table().key();
             return BalancerPolicy.topChunkRecipient(
                     state, found, new KeyRange(key.encodeBound(min), key.encodeBound(max)));
         });
-        if (least.isEmpty()) {
+        if (recipient.isEmpty()) {
             return false;
         }
-        Optional<MovePlan> plan = services.plans().open(namespace, min, max, least.get(), false);
-        plan.ifPresent(begun -> {
-            CompletableFuture<MigrationRunner.Outcome> ignored =
-                    services.moves().run(begun);
+        Optional<MovePlan> plan = plans.open(namespace, min, max, recipient.get(), false);
+        plan.ifPresent(opened -> {
+            var _ = runner.run(opened);
         });
         return plan.isPresent();
     }
 
-    /** What the balancer looks at, asked of all shards now. A shard that does not answer ends the round with its error. */
-    public ClusterState gather() {
-        List<ShardRow> shards = services.catalog().shards();
+    /** Collects the balancer's input from all shards. Throws if a shard does not reply. */
+    public ClusterState clusterState() {
         Map<String, Map<ShardId, Long>> bytes = new HashMap<>();
-        // Somebody has dropped the index of a hashed key: nothing moves until there is one again.
-        Set<String> stuck = new HashSet<>();
+        // A collection whose hashed shard key index was dropped cannot migrate.
+        Set<String> withoutKeyIndex = new HashSet<>();
         List<ClusterState.Shard> states = new ArrayList<>();
-        for (ShardRow shard : shards) {
-            DataSizesReply reply = DataSizesReply.parse(services.shards()
-                    .call(shard.id(), new DataSizesRequest().toBson(), Deadline.in(services.clock(), SIZES_MILLIS)));
+        for (ShardRow shard : catalog.shards()) {
+            DataSizesReply reply = DataSizesReply.parse(shards.call(
+                    shard.id(), new DataSizesRequest().toBson(), Deadline.in(clock, DATA_SIZES_TIMEOUT_MILLIS)));
             reply.bytes()
                     .forEach((namespace, size) -> bytes.computeIfAbsent(namespace, _ -> new HashMap<>())
                             .put(shard.id(), size));
             states.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), reply.freeBytes()));
-            stuck.addAll(reply.withoutKeyIndex());
+            withoutKeyIndex.addAll(reply.withoutKeyIndex());
         }
         List<ClusterState.Collection> collections = new ArrayList<>();
-        List<CollectionRow> rows = services.catalog().collections(Optional.empty());
+        List<CollectionRow> rows = catalog.collections(Optional.empty());
         for (CollectionRow row : rows) {
-            Optional<RoutingTable> table = services.catalog().table(row.namespace());
+            Optional<RoutingTable> table = catalog.table(row.namespace());
             if (table.isEmpty()) {
                 continue;
             }
             Set<KeyRange> jumbo = new HashSet<>();
-            boolean moveJumbo = services.settings().movesJumbo();
-            for (ChunkRow chunk : services.catalog().chunks(row.namespace())) {
+            boolean moveJumbo = settings.movesJumbo();
+            for (ChunkRow chunk : catalog.chunks(row.namespace())) {
                 if (chunk.jumbo() && !moveJumbo) {
                     jumbo.add(chunk.range());
                 }
             }
-            boolean held = isHeld(row) || stuck.contains(row.namespace().toString());
+            boolean blocked =
+                    isBlocked(row) || withoutKeyIndex.contains(row.namespace().toString());
             collections.add(new ClusterState.Collection(
                     table.get(),
                     bytes.getOrDefault(row.namespace().toString(), Map.of()),
-                    services.settings().chunkBytes(row),
-                    row.mayBalance() && !held,
-                    row.mayMove() && !held,
+                    settings.chunkBytes(row),
+                    row.mayBalance() && !blocked,
+                    row.mayMove() && !blocked,
                     jumbo,
                     zones.of(row)));
         }
-        return new ClusterState(states, new Colocation(services, this).combine(rows, collections));
+        return new ClusterState(states, Colocation.combine(catalog, rows, collections));
     }
 
-    /**
-     * Whether its chunks stay where they are for now: one that is never split goes where its database goes, and none migrates
-     * during a DDL operation.
-     */
-    private boolean isHeld(CollectionRow row) {
+    /** Whether a DDL operation, or a movePrimary for an unsharded collection, currently prevents migrations. */
+    private boolean isBlocked(CollectionRow row) {
         String database = row.namespace().database();
         boolean withDatabase = row.isUnsplittable()
-                && services.driver()
-                        .running(Coordinator.id(MovePrimary.TYPE, database))
-                        .isPresent();
-        return withDatabase || services.locks().isBlocked(LockRequest.migrations(List.of(row.namespace())));
+                && driver.running(Coordinator.id(MovePrimary.TYPE, database)).isPresent();
+        return withDatabase || catalog.locks().isBlocked(LockRequest.migrations(List.of(row.namespace())));
     }
 
-    /** Begins a move the balancer decided; empty if the chunk is gone or a shard is busy. */
-    public Optional<CompletableFuture<MigrationRunner.Outcome>> begin(BalancerPolicy.Move move) {
+    /** Starts a migration that the balancer has chosen; empty if the chunk has changed. */
+    public Optional<CompletableFuture<MigrationRunner.Outcome>> start(BalancerPolicy.Move move) {
         Namespace namespace = move.collection().table().namespace();
         KeyRange range = move.chunk().range();
         // A colocated value can span several stored chunks.
         Optional<BsonDocument> max = boundAt(move.collection().table(), range.max());
-        Optional<ChunkRow> row = services.catalog()
-                .chunk(namespace, range.min())
+        Optional<ChunkRow> row = catalog.chunk(namespace, range.min())
                 .filter(chunk -> chunk.shard().equals(move.from())
                         && max.isPresent()
                         && (chunk.range().equals(range)
                                 || (Arrays.equals(chunk.range().min(), range.min())
-                                        && ColocationGroup.of(services.catalog(), namespace)
+                                        && ColocationGroup.of(catalog, namespace)
                                                 .isPresent())));
-        return row.flatMap(chunk -> services.plans()
-                        .open(
-                                namespace,
-                                move.part().min().map(RawDocument::toBson).orElseGet(chunk::min),
-                                move.part().max().map(RawDocument::toBson).orElseGet(max::orElseThrow),
-                                move.to(),
-                                services.settings().waitsForDelete()))
-                .map(plan -> services.moves().run(plan));
+        return row.flatMap(chunk -> plans.open(
+                        namespace,
+                        move.part().min().map(RawDocument::toBson).orElseGet(chunk::min),
+                        move.part().max().map(RawDocument::toBson).orElseGet(max::orElseThrow),
+                        move.to(),
+                        settings.waitsForDelete()))
+                .map(runner::run);
     }
 
     private Optional<BsonDocument> boundAt(RoutingTable table, byte[] key) {
         return Arrays.equals(key, table.key().highest())
                 ? Optional.of(table.key().highestBound())
-                : services.catalog()
-                        .chunk(table.namespace(), key)
+                : catalog.chunk(table.namespace(), key)
                         .filter(chunk -> Arrays.equals(chunk.range().min(), key))
                         .map(ChunkRow::min);
     }

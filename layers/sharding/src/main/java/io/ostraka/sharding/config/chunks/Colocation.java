@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlans;
@@ -89,8 +90,9 @@ public final class Colocation {
         while (true) {
             Optional<ColocationGroup> group = ColocationGroup.of(services.catalog(), namespace);
             group.ifPresent(this::shareSplits);
-            ColocationGroup.Placement next =
-                    group.flatMap(found -> misplaced(found).findFirst()).orElse(null);
+            ColocationGroup.Placement next = group.flatMap(
+                            found -> misplaced(services.catalog(), found).findFirst())
+                    .orElse(null);
             if (next == null) {
                 return;
             }
@@ -104,7 +106,8 @@ public final class Colocation {
         Set<ShardId> recipients = new HashSet<>();
         for (ColocationGroup group : ColocationGroup.all(services.catalog().collections(Optional.empty()))) {
             shareSplits(group);
-            for (ColocationGroup.Placement range : misplaced(group).toList()) {
+            for (ColocationGroup.Placement range :
+                    misplaced(services.catalog(), group).toList()) {
                 try {
                     if (group.member(range.namespace()).orElseThrow().mayMove() && recipients.add(range.shard())) {
                         services.plans()
@@ -158,12 +161,12 @@ public final class Colocation {
     }
 
     /** Returns the chunks that are not on the shard of their lower bound, the leader's first. */
-    private Stream<ColocationGroup.Placement> misplaced(ColocationGroup group) {
+    private static Stream<ColocationGroup.Placement> misplaced(ClusterCatalog catalog, ColocationGroup group) {
         return group.members().stream().flatMap(member -> {
             NavigableMap<byte[], ShardId> wanted = new TreeMap<>(Arrays::compareUnsigned);
-            group.placement(services.catalog(), member.namespace(), member.key())
+            group.placement(catalog, member.namespace(), member.key())
                     .forEach(range -> wanted.put(member.key().encodeBound(range.min()), range.shard()));
-            return services.catalog().chunks(member.namespace()).stream()
+            return catalog.chunks(member.namespace()).stream()
                     .flatMap(chunk ->
                             Optional.ofNullable(wanted.floorEntry(chunk.range().min()))
                                     .map(Map.Entry::getValue)
@@ -175,7 +178,8 @@ public final class Colocation {
     }
 
     /** Gives each leader its group's size and whole prefix values as chunks. Only a leader whose followers have caught up moves. */
-    List<ClusterState.Collection> combine(List<CollectionRow> rows, List<ClusterState.Collection> collections) {
+    static List<ClusterState.Collection> combine(
+            ClusterCatalog catalog, List<CollectionRow> rows, List<ClusterState.Collection> collections) {
         Map<UUID, ClusterState.Collection> byUuid = new LinkedHashMap<>();
         collections.forEach(each -> byUuid.put(each.uuid(), each));
         for (ColocationGroup group : ColocationGroup.all(rows)) {
@@ -194,15 +198,13 @@ public final class Colocation {
             if (members.size() == group.members().size()) {
                 ClusterState.Collection leader = members.getFirst();
                 ShardKey key = leader.table().key();
-                List<Chunk> chunks = group
-                        .placement(services.catalog(), group.leader().namespace(), key)
-                        .stream()
+                List<Chunk> chunks = group.placement(catalog, group.leader().namespace(), key).stream()
                         .map(range -> new Chunk(
                                 new KeyRange(key.encodeBound(range.min()), key.encodeBound(range.max())),
                                 range.shard(),
                                 leader.table().highest().asLong()))
                         .toList();
-                boolean aligned = misplaced(group).findAny().isEmpty();
+                boolean aligned = misplaced(catalog, group).findAny().isEmpty();
                 byUuid.put(
                         leader.uuid(),
                         new ClusterState.Collection(

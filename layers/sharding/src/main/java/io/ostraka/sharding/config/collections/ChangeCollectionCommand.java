@@ -12,63 +12,81 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.CollectionLookup;
-import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlReplies.ChangeReply;
 import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Changes indexes or options of a tracked collection, on all shards that have some of it.
+ * Changes the indexes or options of a tracked collection on all shards that own its chunks.
  *
  * <pre>
  * { _configsvrChangeCollection: "db.coll", epoch, timestamp, command: { createIndexes | dropIndexes | collMod: name, ... } }
  *   →  { replies: { shard: reply ... } }
  * </pre>
  *
- * Refused with 13388 if the collection is not of the generation that the router has judged the command by.
+ * Fails with StaleConfig if the router validated the command against another generation of the collection.
  */
+@NullMarked
 public final class ChangeCollectionCommand {
-
-    private final ConfigServices services;
-
+    private final ClusterCatalog catalog;
+    private final CollectionChanges changes;
+    private final CollectionLookup lookup;
+    private final CoordinatorDriver driver;
+    private final ShardCaller shards;
     private final GlobalIndexService globalIndexes;
 
-    private ChangeCollectionCommand(ConfigServices services, GlobalIndexService globalIndexes) {
+    public ChangeCollectionCommand(
+            ClusterCatalog catalog,
+            CollectionChanges changes,
+            CollectionLookup lookup,
+            CoordinatorDriver driver,
+            ShardCaller shards,
+            GlobalIndexService globalIndexes) {
+        this.catalog = catalog;
+        this.changes = changes;
+        this.lookup = lookup;
+        this.driver = driver;
+        this.shards = shards;
         this.globalIndexes = globalIndexes;
-        this.services = services;
     }
 
-    public static Command<?> of(ConfigServices services, GlobalIndexService globalIndexes) {
+    public Command<?> command() {
         return CommandSpec.internal(
                         ChangeCollectionRequest.NAME, CommandRequirements.Kind.WRITE, ChangeCollectionRequest::parse)
-                .handle(new ChangeCollectionCommand(services, globalIndexes)::run);
+                .handle(this::run);
     }
 
     private BsonDocument run(ChangeCollectionRequest request, Operation operation) {
-        CollectionRow row = services.catalog()
-                .collection(request.namespace())
+        CollectionRow row = catalog.collection(request.namespace())
                 .filter(found -> found.generation().equals(request.generation()))
                 .orElseThrow(() -> STALE_CONFIG.because(
                         "'%s' was resharded or dropped during the operation", request.namespace()));
         if (request.command().get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
-            CollectionLookup.checkUuid(services, request.namespace(), Optional.of(uuid.asUuid()), operation);
+            lookup.checkUuid(request.namespace(), Optional.of(uuid.asUuid()), operation);
         }
         StoredGlobalIndex.checkNotEntries(row.namespace());
-        return new GlobalIndexDdl(services, globalIndexes, row, operation)
+        return globalIndexes
+                .ddl(row, operation)
                 .run(
                         request.command(),
-                        command -> onShards(
+                        command -> runOnShards(
                                 command.equals(request.command())
                                                 && !command.getFirstKey().equals("createIndexes")
                                         ? row
@@ -79,8 +97,7 @@ public final class ChangeCollectionCommand {
 
     /** Returns a collection whose generation may have changed with its global indexes, but not for another reason. */
     private CollectionRow current(CollectionRow row) {
-        return services.catalog()
-                .collection(row.namespace())
+        return catalog.collection(row.namespace())
                 .filter(now -> now.uuid().equals(row.uuid())
                         && now.key().equals(row.key())
                         && now.isUnsplittable() == row.isUnsplittable())
@@ -93,13 +110,12 @@ public final class ChangeCollectionCommand {
                 row.namespace(), row.uuid(), row.generation(), row.key(), !row.isUnsplittable(), command);
     }
 
-    private BsonDocument onShards(CollectionRow row, BsonDocument command, Operation operation) {
+    private BsonDocument runOnShards(CollectionRow row, BsonDocument command, Operation operation) {
         boolean aborted = command.getFirstKey().equals("dropIndexes")
-                && services.driver().abortBuild(row.namespace(), droppedIndexes(command), operation);
+                && driver.abortBuild(row.namespace(), droppedIndexes(command), operation);
         ChangeCollection change = new ChangeCollection(request(row, command));
         try {
-            return services.driver()
-                    .run(
+            return driver.run(
                             change,
                             () -> {
                                 GlobalIndexDdl.checkLocalChange(current(row), command);
@@ -113,7 +129,7 @@ public final class ChangeCollectionCommand {
             }
             if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS
                     && command.getFirstKey().equals("createIndexes")) {
-                return services.locks()
+                return catalog.locks()
                         .with(
                                 LockRequest.indexComparison(row.namespace()),
                                 operation,
@@ -126,36 +142,35 @@ public final class ChangeCollectionCommand {
 
     /** The index names in a {@code dropIndexes} command; empty if it does not select by name. */
     private static Optional<List<String>> droppedIndexes(BsonDocument command) {
-        BsonValue which = command.get("index");
-        if (which.isArray()) {
-            return Optional.of(which.asArray().stream()
+        BsonValue selector = Objects.requireNonNull(command.get("index"));
+        if (selector.isArray()) {
+            return Optional.of(selector.asArray().stream()
                     .map(name -> name.asString().getValue())
                     .toList());
         }
-        return which.isString() && !which.asString().getValue().equals("*")
-                ? Optional.of(List.of(which.asString().getValue()))
+        return selector.isString() && !selector.asString().getValue().equals("*")
+                ? Optional.of(List.of(selector.asString().getValue()))
                 : Optional.empty();
     }
 
     /**
-     * Answers a {@code createIndexes} whose index names all exist, so that applications can start during a resharding. Shards
+     * Handles a {@code createIndexes} whose index names all exist, so that applications can start during a resharding. Shards
      * then only compare the definitions.
      */
     private Optional<BsonDocument> confirmIndexes(CollectionRow row, BsonDocument command, Operation operation) {
         BsonDocument replies = new BsonDocument();
-        for (ShardId shard : services.changes().owners(row.namespace(), row.generation())) {
+        for (ShardId shard : changes.owners(row.namespace(), row.generation())) {
             try {
-                ShapeReply existing = ShapeReply.parse(services.shards()
-                        .call(shard, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
+                ShapeReply existing = ShapeReply.parse(shards.call(
+                        shard, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
                 if (!indexNames(existing.indexes()).containsAll(indexNames(command.getArray("indexes")))) {
                     return Optional.empty();
                 }
                 while (!replies.containsKey(shard.name())) {
-                    ChangeReply.parse(services.shards()
-                                    .call(
-                                            shard,
-                                            BuildIndexesRequest.wrap(row.namespace(), row.uuid(), command),
-                                            operation.deadline()))
+                    ChangeReply.parse(shards.call(
+                                    shard,
+                                    BuildIndexesRequest.wrap(row.namespace(), row.uuid(), command),
+                                    operation.deadline()))
                             .result()
                             .ifPresent(result -> replies.put(shard.name(), result));
                 }

@@ -9,17 +9,21 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.collection.OutTarget;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.query.value.Values;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
-import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
+import io.ostraka.sharding.config.services.CollectionDrops;
 import io.ostraka.sharding.config.services.CollectionLookup;
-import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.CollectionTracker;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.Procedure;
 import io.ostraka.sharding.ddl.RenameCollection;
@@ -38,27 +42,43 @@ import org.slf4j.LoggerFactory;
 
 /** Renames a collection if the source or the target is tracked. The target is dropped only by the rename's own commit. */
 @NullMarked
-final class ClusterRename {
+public final class ClusterRename {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRename.class);
 
-    private final ConfigServices services;
+    private final ClusterCatalog catalog;
+    private final CatalogStore store;
+    private final CollectionLookup lookup;
+    private final CollectionTracker tracker;
+    private final CoordinatorDriver driver;
+    private final Ids ids;
     private final Operation background;
 
-    ClusterRename(ConfigServices services, Operation background) {
-        this.services = services;
+    public ClusterRename(
+            ClusterCatalog catalog,
+            CatalogStore store,
+            CollectionLookup lookup,
+            CollectionTracker tracker,
+            CoordinatorDriver driver,
+            Ids ids,
+            Operation background) {
+        this.catalog = catalog;
+        this.store = store;
+        this.lookup = lookup;
+        this.tracker = tracker;
+        this.driver = driver;
+        this.ids = ids;
         this.background = background;
     }
 
     /** Replies with {@code renamed: false} if neither collection is tracked, which leaves the rename to the primary shard. */
     BsonDocument run(ClusterRenameRequest request, Operation operation) {
         Optional<UUID> expected = CollectionUuid.of(operation);
-        CollectionLookup.checkUuid(services, request.from(), expected, operation);
+        lookup.checkUuid(request.from(), expected, operation);
         List.of(request.from(), request.to()).forEach(StoredGlobalIndex::checkNotEntries);
         if (!isTracked(request.from())) {
             // A retry must not report the source as missing while shards still have it under that name.
-            services.driver()
-                    .awaitFinished(
-                            Coordinator.id(RenameCollection.TYPE, request.from().toString()), operation);
+            driver.awaitFinished(
+                    Coordinator.id(RenameCollection.TYPE, request.from().toString()), operation);
         }
         boolean tracked = isTracked(request.from());
         if (!tracked && !isTracked(request.to())) {
@@ -68,11 +88,11 @@ final class ClusterRename {
         if (tracked) {
             return rename(request, expected, operation);
         }
-        UUID source = expected.or(() -> CollectionLookup.uuidOnPrimary(services, request.from(), operation))
+        UUID source = expected.or(() -> lookup.uuidOnPrimary(request.from(), operation))
                 .orElseThrow(() -> missing(request.from()));
         BsonDocument id = Coordinator.id(RenameCollection.TYPE, request.from().toString())
                 .append("request", request.toBson().append("source", new BsonBinary(source)));
-        return services.driver().run(new Procedure(id, () -> trackAndRename(request, source)), operation);
+        return driver.run(new Procedure(id, () -> trackAndRename(request, source)), operation);
     }
 
     private void check(ClusterRenameRequest request, boolean tracked, Operation operation) {
@@ -85,10 +105,10 @@ final class ClusterRename {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cannot rename %s to %s: the namespace is reserved for the server", from, to);
         }
-        if (!tracked && !CollectionLookup.isOnPrimary(services, from, operation)) {
+        if (!tracked && !lookup.isOnPrimary(from, operation)) {
             throw missing(from);
         }
-        if (!request.dropTarget() && (isTracked(to) || CollectionLookup.isOnPrimary(services, to, operation))) {
+        if (!request.dropTarget() && (isTracked(to) || lookup.isOnPrimary(to, operation))) {
             throw ErrorCode.NAMESPACE_EXISTS.because("target namespace exists: %s", to);
         }
         if (tracked && !from.database().equals(to.database())) {
@@ -100,7 +120,7 @@ final class ClusterRename {
                     from.database(), primary(from), to.database(), primary(to));
         }
         for (Namespace name : List.of(from, to)) {
-            if (!isTracked(name) && CollectionLookup.isView(services, name, operation)) {
+            if (!isTracked(name) && lookup.isView(name, operation)) {
                 throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", name);
             }
         }
@@ -109,7 +129,7 @@ final class ClusterRename {
     /** Tracks the source for the duration of the rename, so that one catalog write replaces the target. */
     private BsonDocument trackAndRename(ClusterRenameRequest request, UUID expected) {
         ShardId primary = primary(request.from());
-        MoveCollectionCommands.track(services, request.from(), primary, background);
+        tracker.track(request.from(), primary, background);
         UUID uuid = source(request).uuid();
         Namespace name = request.from();
         try {
@@ -123,10 +143,9 @@ final class ClusterRename {
         } finally {
             try {
                 // A movePrimary can run for hours, and untracks the collection itself.
-                if (services.driver()
-                        .running(Coordinator.id(MovePrimary.TYPE, name.database()))
+                if (driver.running(Coordinator.id(MovePrimary.TYPE, name.database()))
                         .isEmpty()) {
-                    var _ = services.driver().run(new UntrackCollection(name, uuid, primary), background);
+                    var _ = driver.run(new UntrackCollection(name, uuid, primary), background);
                 }
             } catch (CommandException e) {
                 LOG.debug("{} stays tracked, as after moveCollection: {}", name, e.getMessage());
@@ -136,30 +155,26 @@ final class ClusterRename {
 
     private BsonDocument rename(ClusterRenameRequest request, Optional<UUID> expected, Operation operation) {
         RetainedLayout.reject(source(request), "rename");
-        var _ = services.driver()
-                .run(
-                        coordinator(request, expected),
-                        () -> {
-                            if (OutCollection.isOne(request.from())) {
-                                target(request).ifPresent(target -> checkOutTarget(source(request), target, operation));
-                            }
-                            return coordinator(request, expected);
-                        },
-                        operation);
+        var _ = driver.run(
+                coordinator(request, expected),
+                () -> {
+                    if (OutCollection.isOne(request.from())) {
+                        target(request).ifPresent(target -> checkOutTarget(source(request), target, operation));
+                    }
+                    return coordinator(request, expected);
+                },
+                operation);
         return new BsonDocument("renamed", BsonBoolean.TRUE);
     }
 
     private Coordinator coordinator(ClusterRenameRequest request, Optional<UUID> expected) {
         CollectionRow from = source(request);
-        CollectionDdlCommands.checkNotReplaced(from, expected);
+        CollectionDrops.checkNotReplaced(from, expected);
         Optional<RenameCollection.Reservation> reservation = request.dropTarget()
                 ? Optional.empty()
                 : Optional.of(new RenameCollection.Reservation(
-                        primary(request.from()),
-                        services.ids().uuid(),
-                        from.key().toBson()));
-        List<ShardId> shards =
-                CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
+                        primary(request.from()), ids.uuid(), from.key().toBson()));
+        List<ShardId> shards = lookup.shardsEndingWith(lookup.owner(request.from()));
         return new RenameCollection(
                         request.from(),
                         request.to(),
@@ -167,7 +182,7 @@ final class ClusterRename {
                         shards,
                         reservation,
                         target(request).map(CollectionRow::uuid))
-                .ordered(DataFormat.ORDERED_RENAME.isAllowedIn(services.store().formatVersion()));
+                .ordered(DataFormat.ORDERED_RENAME.isAllowedIn(store.formatVersion()));
     }
 
     /** Rejects an {@code $out} whose target was sharded, indexed or modified after the pipeline started. */
@@ -176,8 +191,8 @@ final class ClusterRename {
             throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
                     "$out cannot replace %s: it was sharded during processing. Use $merge.", target.namespace());
         }
-        ShapeReply copied = GlobalIndexDdl.shape(services, temporary, operation);
-        ShapeReply now = GlobalIndexDdl.shape(services, target, operation);
+        ShapeReply copied = lookup.shape(temporary, operation);
+        ShapeReply now = lookup.shape(target, operation);
         if (!ListedOptions.areEquivalent(comparableOptions(copied), comparableOptions(now))
                 || !copied.indexes().containsAll(now.indexes())) {
             throw OutTarget.changed(target.namespace());
@@ -195,21 +210,20 @@ final class ClusterRename {
     }
 
     private boolean isTracked(Namespace namespace) {
-        return services.catalog().collection(namespace).isPresent();
+        return catalog.collection(namespace).isPresent();
     }
 
     private CollectionRow source(ClusterRenameRequest request) {
-        return services.catalog().collection(request.from()).orElseThrow(() -> missing(request.from()));
+        return catalog.collection(request.from()).orElseThrow(() -> missing(request.from()));
     }
 
     /** Returns the tracked collection that the rename would drop. */
     private Optional<CollectionRow> target(ClusterRenameRequest request) {
-        return services.catalog().collection(request.to()).filter(_ -> request.dropTarget());
+        return catalog.collection(request.to()).filter(_ -> request.dropTarget());
     }
 
     private ShardId primary(Namespace namespace) {
-        return services.catalog()
-                .database(namespace.database())
+        return catalog.database(namespace.database())
                 .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because(
                         "Database '%s' was dropped during the operation", namespace.database()))
                 .primary();

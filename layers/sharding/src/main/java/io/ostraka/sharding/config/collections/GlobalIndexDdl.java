@@ -16,7 +16,6 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
-import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +114,7 @@ final class GlobalIndexDdl {
                         && collection.globalUniqueIndexes().isEmpty())) {
             return locally.apply(command);
         }
-        List<IndexDefinition> selected = localIndexes(services, collection, operation).stream()
+        List<IndexDefinition> selected = services.lookup().localIndexes(collection, operation).stream()
                 .map(GlobalIndexDdl::definition)
                 .filter(index -> change.get("keyPattern") instanceof BsonDocument key
                         ? IndexDefinition.fields(RawDocument.of(key)).equals(index.fields())
@@ -183,7 +182,7 @@ final class GlobalIndexDdl {
         if (!wanted.unique()
                 || !wanted.supports(collection.key())
                 || wanted.fields().size() != collection.key().size()
-                || localIndexes(services, collection, operation).stream()
+                || services.lookup().localIndexes(collection, operation).stream()
                         .map(GlobalIndexDdl::definition)
                         .noneMatch(index -> index.name().equals(wanted.name())
                                 && !index.unique()
@@ -240,11 +239,11 @@ final class GlobalIndexDdl {
         List<BsonDocument> before = new ArrayList<>();
         if (adds) {
             try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
-                before.addAll(localIndexes(services, collection, operation));
+                before.addAll(services.lookup().localIndexes(collection, operation));
                 catalog.update(namespace, current -> register(current, specs, before, added, awaited));
             }
         } else {
-            var _ = register(collection, specs, localIndexes(services, collection, operation), added, awaited);
+            var _ = register(collection, specs, services.lookup().localIndexes(collection, operation), added, awaited);
         }
         try {
             awaited.forEach(index -> jobs.awaitBuilt(namespace, index, operation));
@@ -323,7 +322,7 @@ final class GlobalIndexDdl {
     /** Dropping the {@code _id} index removes only its global part. */
     private BsonDocument drop(BsonDocument command, UnaryOperator<BsonDocument> locally) {
         BsonValue target = command.get("index");
-        ShapeReply local = shape(services, collection, operation);
+        ShapeReply local = services.lookup().shape(collection, operation);
         int before = local.indexes().size();
         ShapeReply shape = new ShapeReply(
                 local.options(),
@@ -378,26 +377,13 @@ final class GlobalIndexDdl {
         }
     }
 
-    /** Returns the finished indexes of one of the collection's shards, starting with the {@code _id} index. */
-    static List<BsonDocument> localIndexes(ConfigServices services, CollectionRow collection, Operation operation) {
-        return shape(services, collection, operation).indexes();
-    }
-
     /** Earlier releases could shard a capped collection. It allows no transactions, which maintain a global index. */
     static void checkNotCapped(ConfigServices services, CollectionRow collection, Operation operation) {
         if (BsonBoolean.TRUE.equals(
-                shape(services, collection, operation).options().get("capped"))) {
+                services.lookup().shape(collection, operation).options().get("capped"))) {
             throw ErrorCode.CANNOT_CREATE_INDEX.because(
                     "Capped collection '%s' cannot have a global index", collection.namespace());
         }
-    }
-
-    static ShapeReply shape(ConfigServices services, CollectionRow collection, Operation operation) {
-        return ShapeReply.parse(services.shards()
-                .call(
-                        CollectionDdlCommands.owner(services, collection.namespace()),
-                        new ShapeRequest(collection.namespace(), collection.uuid()).toBson(),
-                        operation.deadline()));
     }
 
     private static IndexDefinition definition(BsonDocument spec) {

@@ -235,7 +235,7 @@ final class GlobalIndexJob {
                 && localIndex().isPresent()) {
             modifyLocally("prepareUnique", false);
         }
-        var _ = new CollectionDdlCommands(services, operation).drop(index.entries(), Optional.empty(), operation);
+        var _ = services.drops().drop(index.entries(), Optional.empty(), operation);
         catalog.update(
                 namespace,
                 row -> row.globalIndexes().stream()
@@ -260,7 +260,7 @@ final class GlobalIndexJob {
     }
 
     private Optional<BsonDocument> localIndex() {
-        return GlobalIndexDdl.localIndexes(services, collection, operation).stream()
+        return services.lookup().localIndexes(collection, operation).stream()
                 .filter(spec -> spec.getString("name").getValue().equals(index.name()))
                 .findFirst();
     }

@@ -85,6 +85,11 @@ public final class GlobalIndexService implements AutoCloseable {
                 threads);
     }
 
+    /** Returns the handler of one index command on a collection. */
+    GlobalIndexDdl ddl(CollectionRow collection, Operation operation) {
+        return new GlobalIndexDdl(services, this, collection, operation);
+    }
+
     /** Starts the missing jobs, and drops unused entries. */
     private void reconcile() {
         List<CollectionRow> collections = services.catalog().collections(Optional.empty());
@@ -96,7 +101,7 @@ public final class GlobalIndexService implements AutoCloseable {
             }
         }
         if (collections.stream().map(CollectionRow::namespace).anyMatch(GlobalIndex::holdsEntries)) {
-            new CollectionDdlCommands(services, background)
+            services.drops()
                     .dropUnusedEntries(
                             new BsonDocument(),
                             background.task("drop", Deadline.in(services.clock(), INTERVAL.toMillis())));

@@ -33,7 +33,7 @@ public final class GlobalUniqueIndexes implements UniqueIndexes {
 
     @Override
     public boolean needConversion(CollectionRow collection, ShardKey key, Operation operation) {
-        return !unenforced(collection, key, GlobalIndexDdl.localIndexes(services, collection, operation))
+        return !unenforced(collection, key, services.lookup().localIndexes(collection, operation))
                 .isEmpty();
     }
 
@@ -61,7 +61,7 @@ public final class GlobalUniqueIndexes implements UniqueIndexes {
         } else {
             try (var _ =
                     services.locks().acquire(LockRequest.modification(operation.command(), namespace), operation)) {
-                List<BsonDocument> local = GlobalIndexDdl.localIndexes(services, current(collection), operation);
+                List<BsonDocument> local = services.lookup().localIndexes(current(collection), operation);
                 new GlobalIndexCatalog(services.catalog()).update(namespace, row -> {
                     all.addAll(row.globalIndexes());
                     for (BsonDocument spec : unenforced(row, key, local)) {

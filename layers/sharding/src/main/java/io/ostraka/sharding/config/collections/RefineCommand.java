@@ -14,39 +14,62 @@ import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Ids;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.CollectionLookup;
-import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.RefineShardKey;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.ShardingOption;
+import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code refineCollectionShardKey}: makes a shard key longer, so that chunks of one key value can be split.
+ * {@code refineCollectionShardKey}: appends fields to a shard key, so that chunks with a single key value can be split.
  *
  * <pre>{ refineCollectionShardKey: "db.coll", key: {old fields ..., more fields}, enforceUniquenessCheck: true? }  →  { }</pre>
  *
  * No document moves: bounds get MinKey for the new fields, in a new generation. Each shard with chunks needs an index
- * that begins with the new key. The same key again changes nothing.
+ * that begins with the new key. Repeating the current key changes nothing.
  */
+@NullMarked
 public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> {
     record Request(Namespace namespace, ShardKey key, boolean checkUniqueness) {}
 
-    private final ConfigServices services;
+    private final ClusterCatalog catalog;
+    private final CatalogStore store;
+    private final CollectionLookup lookup;
+    private final CoordinatorDriver driver;
+    private final ShardCaller shards;
+    private final Ids ids;
     private final GlobalUniqueIndexes uniqueIndexes;
 
-    public RefineCommand(ConfigServices services, GlobalUniqueIndexes uniqueIndexes) {
+    public RefineCommand(
+            ClusterCatalog catalog,
+            CatalogStore store,
+            CollectionLookup lookup,
+            CoordinatorDriver driver,
+            ShardCaller shards,
+            Ids ids,
+            GlobalUniqueIndexes uniqueIndexes) {
         super(ShardingSpecs.REFINE_COLLECTION_SHARD_KEY.forwarded().withParser(RefineCommand::parseRequest));
-        this.services = services;
+        this.catalog = catalog;
+        this.store = store;
+        this.lookup = lookup;
+        this.driver = driver;
+        this.shards = shards;
+        this.ids = ids;
         this.uniqueIndexes = uniqueIndexes;
     }
 
@@ -60,60 +83,59 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
 
     @Override
     public RawDocument run(Request request, Operation operation) {
-        CollectionRow row = CollectionLookup.sharded(services, request.namespace, operation);
+        CollectionRow row = lookup.sharded(request.namespace, operation);
         if (!row.key().isSupportedBy(request.key.pattern())) {
             throw INVALID_OPTIONS.because(
                     "refineCollectionShardKey shard key %s must extend the current key %s: the same fields "
                             + "first, in the same order",
                     request.key, row.key());
         }
-        ShardKey longer = request.key
+        ShardKey refined = request.key
                 .withDefaults(row.key().defaults())
                 .withHashVersion(row.key().hashVersion());
-        Optional<ShardId> owner = services.catalog()
-                .table(request.namespace)
+        Optional<ShardId> owner = catalog.table(request.namespace)
                 .flatMap(table -> table.shards().stream().findFirst());
-        if (!row.key().hasHashed() && longer.hasHashed() && owner.isPresent()) {
-            longer = HashSelection.inPlace(services, request.namespace, longer, owner.get(), operation);
+        if (!row.key().hasHashed() && refined.hasHashed() && owner.isPresent()) {
+            refined = HashSelection.inPlace(
+                    shards, store.formatVersion(), request.namespace, refined, owner.get(), operation);
             if (row.key().hashVersion() != HashVersion.V3) {
                 // The existing fields must keep their placement.
-                longer = longer.withHashVersion(longer.hashVersion().forIndex());
+                refined = refined.withHashVersion(refined.hashVersion().forIndex());
             }
         }
-        if (row.key().equals(longer)) {
+        if (row.key().equals(refined)) {
             return RawDocument.EMPTY;
         }
         if (row.globalUniqueIndexes().isPresent()
                 && owner.isPresent()
-                && uniqueIndexes.needConversion(row, longer, operation)) {
+                && uniqueIndexes.needConversion(row, refined, operation)) {
             // A key without an index is rejected before any index becomes global.
-            var _ = services.shards()
-                    .call(
-                            owner.get(),
-                            new CheckKeyIndexRequest(request.namespace, longer, row.unique(), false).toBson(false),
-                            operation.deadline());
+            var _ = shards.call(
+                    owner.get(),
+                    new CheckKeyIndexRequest(request.namespace, refined, row.unique(), false).toBson(false),
+                    operation.deadline());
             if (row.unique() && request.checkUniqueness) {
                 ShardCollection.checkUniqueKey(
                         request.namespace,
-                        longer,
+                        refined,
                         Set.of(ShardingOption.UNIQUE),
-                        new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation)));
+                        new BsonArray(lookup.localIndexes(row, operation)));
             }
-            var _ = uniqueIndexes.convert(row, longer, row.globalUniqueIndexes().get(), operation);
+            var _ = uniqueIndexes.convert(
+                    row, refined, row.globalUniqueIndexes().get(), operation);
         }
-        services.log(
+        catalog.log(
                 "refineCollectionShardKey.start",
                 request.namespace.toString(),
-                new BsonDocument("oldKey", row.key().describe()).append("newKey", longer.describe()));
-        ShardKey key = longer;
+                new BsonDocument("oldKey", row.key().describe()).append("newKey", refined.describe()));
+        ShardKey key = refined;
         Supplier<Coordinator> refine = () -> coordinator(request, row, key);
-        return RawDocument.of(services.driver().run(refine.get(), refine, operation));
+        return RawDocument.of(driver.run(refine.get(), refine, operation));
     }
 
     /** The owners can change during the wait for the locks, and a global index build then starts a newer generation. */
     private Coordinator coordinator(Request request, CollectionRow row, ShardKey key) {
-        List<ShardId> owners = services
-                .catalog()
+        List<ShardId> owners = catalog
                 .table(request.namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
                         "Collection '%s' was dropped during the operation", request.namespace))
@@ -121,8 +143,7 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
                 .stream()
                 .sorted()
                 .toList();
-        Generation generation =
-                new Generation(services.ids().objectId(), services.store().tick());
+        Generation generation = new Generation(ids.objectId(), store.tick());
         return new RefineShardKey(new RefineShardKey.Request(
                 request.namespace, row.uuid(), key, generation, owners, row.unique(), request.checkUniqueness));
     }

@@ -14,7 +14,6 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.resharding.ReshardChunks;
 import io.ostraka.sharding.config.resharding.ReshardCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
-import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Optional;
@@ -39,12 +38,18 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
     record Request(Namespace namespace, Optional<ShardKey> key, BsonDocument defaults) {}
 
     private final ConfigServices services;
+    private final ReshardingOperations copies;
     private final ShardCollectionCommand sharding;
     private final ReshardCommands resharding;
 
-    public SetShardKeyCommand(ConfigServices services, ShardCollectionCommand sharding, ReshardCommands resharding) {
+    public SetShardKeyCommand(
+            ConfigServices services,
+            ShardCollectionCommand sharding,
+            ReshardCommands resharding,
+            ReshardingOperations copies) {
         super(ShardingSpecs.SET_SHARD_KEY.forwarded().withParser(SetShardKeyCommand::parseRequest));
         this.services = services;
+        this.copies = copies;
         this.sharding = sharding;
         this.resharding = resharding;
     }
@@ -68,7 +73,7 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
                 .filter(row -> !row.isUnsplittable())
                 .isPresent();
         if (sharded || request.key.isEmpty()) {
-            add(request, CollectionLookup.sharded(services, request.namespace, operation), operation);
+            add(request, services.lookup().sharded(request.namespace, operation), operation);
         } else {
             RawDocument ignored = sharding.run(
                     new ShardCollectionCommand.Request(
@@ -104,9 +109,7 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
                     "The shard key of '%s' is unique and cannot have defaults", request.namespace);
         }
         BsonDocument body = new BsonDocument("key", wanted.pattern()).append("default", wanted.defaults());
-        if (new ReshardingOperations(services)
-                .joined(request.namespace, body, operation)
-                .isEmpty()) {
+        if (copies.joinRunning(request.namespace, body, operation).isEmpty()) {
             BsonDocument ignored = resharding.reshard(row, ReshardChunks.Wanted.of(wanted), true, body, operation);
         }
     }

@@ -27,7 +27,6 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.Colocation;
-import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.config.zones.Zones;
@@ -191,13 +190,13 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         var _ = group(request);
         RawDocument reply = shard(request, operation);
         if (request.conversion.isPresent()) {
-            CollectionRow sharded = CollectionLookup.sharded(services, request.namespace, operation);
+            CollectionRow sharded = services.lookup().sharded(request.namespace, operation);
             var _ = uniqueIndexes.convert(sharded, sharded.key(), request.conversion.get(), operation);
         } else if (request.disablesConversion) {
-            uniqueIndexes.store(CollectionLookup.sharded(services, request.namespace, operation), Optional.empty());
+            uniqueIndexes.store(services.lookup().sharded(request.namespace, operation), Optional.empty());
         }
         request.colocation.ifPresent(option -> {
-            CollectionRow sharded = CollectionLookup.sharded(services, request.namespace, operation);
+            CollectionRow sharded = services.lookup().sharded(request.namespace, operation);
             var _ = services.withShardsLocked(operation, () -> {
                 option.store(services, zones, sharded);
                 return true;
@@ -216,12 +215,13 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         .collection(request.namespace)
                         .map(CollectionRow::key)
                         .filter(request.key::equals)
-                        .orElseGet(() -> HashSelection.forCopy(services, request.key))));
+                        .orElseGet(() -> HashSelection.forCopy(services.store().formatVersion(), request.key))));
     }
 
     /** A new member of a colocation group places values as its leader does, so that their joins stay on one shard. */
     private ShardKey storedKey(Request request, ShardId owner, Operation operation) {
-        ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
+        ShardKey key = HashSelection.inPlace(
+                services.shards(), services.store().formatVersion(), request.namespace, request.key, owner, operation);
         return group(request)
                         .filter(group -> !group.leader().key().placesByBytes())
                         .isPresent()
@@ -231,7 +231,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private RawDocument shard(Request request, Operation operation) {
         for (int begun = 1; ; begun++) {
-            CollectionLookup.checkUuid(services, request.namespace, CollectionUuid.of(operation), operation);
+            services.lookup().checkUuid(request.namespace, CollectionUuid.of(operation), operation);
             Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
             try {
                 return once(request, existing, operation);
@@ -291,11 +291,14 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 services.store().tick(),
                 services.clock().wallMillis(),
                 request.conversion));
-        services.log(
-                "shardCollection.start",
-                request.namespace.toString(),
-                new BsonDocument("shardKey", request.key.toBson())
-                        .append("primary", new BsonString(database.primary().name())));
+        services.catalog()
+                .log(
+                        "shardCollection.start",
+                        request.namespace.toString(),
+                        new BsonDocument("shardKey", request.key.toBson())
+                                .append(
+                                        "primary",
+                                        new BsonString(database.primary().name())));
         try {
             return RawDocument.of(services.driver()
                     .run(
@@ -387,7 +390,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         List<StoredGlobalIndex> converted = request.conversion
                 .map(option -> {
-                    BsonArray indexes = new BsonArray(GlobalIndexDdl.localIndexes(services, row, operation));
+                    BsonArray indexes = new BsonArray(services.lookup().localIndexes(row, operation));
                     ShardCollection.checkUniqueKey(request.namespace, key, request.options, indexes);
                     return StoredGlobalIndex.convert(
                             request.namespace,

@@ -102,7 +102,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
             return; // Only a user shards a collection.
         }
         Operation operation = background.task("drop", Deadline.in(services.clock(), DROP_TIMEOUT_MILLIS));
-        if (!new CollectionDdlCommands(services, background).drop(namespace, Optional.empty(), operation)) {
+        if (!services.drops().drop(namespace, Optional.empty(), operation)) {
             BsonDocument drop = new BsonDocument("drop", new BsonString(namespace.collection()))
                     .append("shardVersion", PlacementVersion.UNTRACKED.toRaw().toBson())
                     .append("$db", new BsonString(namespace.database()));

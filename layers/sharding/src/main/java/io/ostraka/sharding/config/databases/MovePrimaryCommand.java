@@ -59,10 +59,12 @@ public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand
             return RawDocument.of(new BsonDocument("primary", new BsonString(named.name())));
         }
         ShardId to = services.catalog().taker(named).id();
-        services.log(
-                "movePrimary.start",
-                request.database,
-                new BsonDocument("from", new BsonString(row.primary().name())).append("to", new BsonString(to.name())));
+        services.catalog()
+                .log(
+                        "movePrimary.start",
+                        request.database,
+                        new BsonDocument("from", new BsonString(row.primary().name()))
+                                .append("to", new BsonString(to.name())));
         return RawDocument.of(
                 services.driver().run(new MovePrimary(request.database, row.primary(), to, false), operation));
     }

@@ -9,12 +9,14 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
-import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
-import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.CollectionTracker;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
 import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply.Entry;
@@ -23,6 +25,7 @@ import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
 import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.remote.Interruptions;
+import io.ostraka.sharding.remote.ShardCaller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,36 +34,53 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The work of {@code movePrimary}. Each collection that is not sharded is tracked for the time of its move, as one chunk of
- * {@code {_id: 1}} that is never split, and moved by the mover; then the database changes its primary and they are tracked no more, in
- * one change of the catalog. Interrupted, it leaves everything readable and writable. Those that {@code moveCollection} has put on a
- * third shard stay there. Unique indexes cannot be made on a collection while it moves.
+ * Runs {@code movePrimary}. Each unsharded collection is tracked and migrated as one chunk. One catalog write then changes the
+ * primary shard and untracks them. After an interruption, every collection is still readable and writable.
+ *
+ * <p>A collection that {@code moveCollection} has put on a third shard stays there.
  */
+@NullMarked
 public final class PrimaryMoves {
-    /** Rounds of looking for collections that were made while others moved. */
-    private static final int ROUNDS_MAX = 10;
-    /** Within which a shard answers one command. None of them waits for documents to be copied. */
-    private static final long CALL_MILLIS = 60_000;
-    /** The same for what clients wait for that make collections: routers ask again for five seconds. */
-    private static final long CLOSE_MILLIS = 2_000;
+    /** The limit of repeated searches for collections that were created or renamed during the migrations. */
+    private static final int MAX_ROUNDS = 10;
+    /** The timeout of a shard command. None of them waits for documents to be copied. */
+    private static final long SHARD_TIMEOUT_MILLIS = 60_000;
+    /** The timeout while the database is closed. Routers retry the creation of a collection for only five seconds. */
+    private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
-    private final ConfigServices services;
-    private final ChunkMigrations moves;
+    private final ClusterCatalog catalog;
+    private final CatalogStore store;
+    private final CollectionChanges changes;
+    private final CollectionTracker tracker;
+    private final ChunkMigrations migrations;
+    private final ShardCaller shards;
     private final Operation operation;
 
     /** Creates the step of one coordinator. A step-down kills {@code operation}. */
-    public PrimaryMoves(ConfigServices services, ChunkMigrations moves, Operation operation) {
-        this.services = services;
-        this.moves = moves;
+    public PrimaryMoves(
+            ClusterCatalog catalog,
+            CatalogStore store,
+            CollectionChanges changes,
+            CollectionTracker tracker,
+            ChunkMigrations migrations,
+            ShardCaller shards,
+            Operation operation) {
+        this.catalog = catalog;
+        this.store = store;
+        this.changes = changes;
+        this.tracker = tracker;
+        this.migrations = migrations;
+        this.shards = shards;
         this.operation = operation;
     }
 
     /** See {@link io.ostraka.sharding.ddl.DatabaseSteps#movePrimary}. */
-    public void movePrimary(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
+    public void movePrimary(String database, ShardId expected, ShardId to, boolean onlyFromExpected) {
         try {
-            move(database, asked, to, onlyFromThere);
+            move(database, expected, to, onlyFromExpected);
         } catch (CommandException error) {
             if (Interruptions.includes(error) && primary(database).equals(to)) {
                 // The coordinator retries this error. A client's retry would skip the cleanup.
@@ -71,21 +91,19 @@ public final class PrimaryMoves {
         }
     }
 
-    private void move(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
-
-        ShardId now = primary(database);
-        // Another move may have ended while this one waited for it.
-        ShardId from = now.equals(to) ? asked : now;
-        if (from.equals(to) || onlyFromThere && !from.equals(asked)) {
+    private void move(String database, ShardId expected, ShardId to, boolean onlyFromExpected) {
+        ShardId current = primary(database);
+        // Another movePrimary may have finished during the wait for the locks.
+        ShardId from = current.equals(to) ? expected : current;
+        if (from.equals(to) || (onlyFromExpected && !from.equals(expected))) {
             return;
         }
-        // Whoever led the config servers before may have closed it.
-        services.changes().close(database, false);
-        for (int round = 0; round < ROUNDS_MAX; round++) {
+        // The previous config server primary may have left the database closed.
+        changes.close(database, false);
+        for (int round = 0; round < MAX_ROUNDS; round++) {
             if (primary(database).equals(to)) {
-                // An interrupted one may have left empty copies, or a change that was given up an empty collection:
-                // none of them was
-                // made since, and clients may have one of the name on the new primary.
+                // Clients no longer create collections on the old primary shard, so any there are empty leftovers
+                // of an interrupted movePrimary or an aborted DDL operation.
                 dropEmptied(from, untracked(database, from));
                 dropStaleViews(database, from, Map.of());
             } else {
@@ -94,10 +112,10 @@ public final class PrimaryMoves {
             Map<Namespace, UUID> moved = moveAll(database, from, to);
             List<Entry> views = copyViews(database, from, to);
             boolean committed;
-            try (var _ = services.locks().acquire(LockRequest.movePrimaryCommit(database, moved.keySet()), operation)) {
+            try (var _ = catalog.locks().acquire(LockRequest.movePrimaryCommit(database, moved.keySet()), operation)) {
                 committed = commit(database, from, to, moved, views);
                 if (committed) {
-                    settle(from, to, moved);
+                    refreshAndDropSources(from, to, moved);
                 }
             }
             if (!committed) {
@@ -116,47 +134,47 @@ public final class PrimaryMoves {
     }
 
     /**
-     * Gives the database its new primary, if everything has been moved: what a client made on the old one after that would be seen
-     * by nobody, and another of its name would be made on the new one.
+     * Changes the primary shard if everything has been moved. The database is closed to new collections during the check, because
+     * one created on the old primary shard afterwards would be unreachable.
      *
-     * @return false if something was created or a view has changed meanwhile, which must be moved first
+     * @return false if a collection was created or a view has changed, which needs another round
      */
     private boolean commit(String database, ShardId from, ShardId to, Map<Namespace, UUID> moved, List<Entry> views) {
-        BsonDocument forget = new LeaveDatabaseRequest(database, Optional.empty()).toBson();
-        BsonDocument leave =
-                new LeaveDatabaseRequest(database, Optional.of(row(database).version())).toBson();
+        BsonDocument reopen = new LeaveDatabaseRequest(database, Optional.empty()).toBson();
+        BsonDocument close = new LeaveDatabaseRequest(
+                        database, Optional.of(requireDatabase(database).version()))
+                .toBson();
         boolean done = false;
-        // First here, where whoever leads the old primary asks, and then there, where it is known already.
-        services.changes().close(database, true);
+        // Close the catalog entry first, so that a shard that refreshes afterwards reads it as closed.
+        changes.close(database, true);
         try {
-            var _ = services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
+            var _ = shards.call(from, close, operation.deadline().atMost(CLOSE_TIMEOUT_MILLIS));
             Set<Entry> viewsNow = Set.copyOf(views(database, from));
             if (untracked(database, from).isEmpty() && viewsNow.equals(Set.copyOf(views))) {
-                var _ = services.changes().movePrimary(database, to, moved);
+                var _ = changes.movePrimary(database, to, moved);
                 done = true;
             }
         } finally {
             if (!done) {
-                services.changes().close(database, false);
+                changes.close(database, false);
             }
-            var _ = call(from, forget);
+            var _ = call(from, reopen);
         }
         return done;
     }
 
     private ShardId primary(String database) {
-        return row(database).primary();
+        return requireDatabase(database).primary();
     }
 
-    private DatabaseRow row(String database) {
-        return services.catalog()
-                .database(database)
+    private DatabaseRow requireDatabase(String database) {
+        return catalog.database(database)
                 .orElseThrow(
                         () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", database));
     }
 
     private UntrackedReply list(String database, ShardId shard) {
-        return UntrackedReply.parse(call(shard, MoveCollectionCommands.untracked(services, database)));
+        return UntrackedReply.parse(call(shard, tracker.listUntrackedRequest(database)));
     }
 
     private Map<Namespace, UUID> untracked(String database, ShardId shard) {
@@ -178,14 +196,14 @@ public final class PrimaryMoves {
         Map<Namespace, UUID> stale = uuids(views(database, shard));
         keep.forEach(stale::remove);
         if (!stale.isEmpty()) {
-            services.store().confirm(); // A deposed config server primary may not know the primary shard.
+            store.confirm(); // A deposed config server primary may not know the primary shard.
             if (!primary(database).equals(shard)) {
                 dropEmptied(shard, stale);
             }
         }
     }
 
-    /** Views have no documents: they are made anew, and dropped where they were when the database has moved. */
+    /** Creates the views on the new primary shard. The originals are dropped after the commit. */
     private List<Entry> copyViews(String database, ShardId from, ShardId to) {
         List<Entry> copied = views(database, from);
         dropStaleViews(database, to, uuids(copied));
@@ -199,22 +217,22 @@ public final class PrimaryMoves {
         return copied;
     }
 
-    /** @return collections that are on the new primary by now, and need not be tracked there */
+    /** Migrates the unsharded collections, and returns those that the commit can untrack. */
     private Map<Namespace, UUID> moveAll(String database, ShardId from, ShardId to) {
         for (Namespace namespace : untracked(database, from).keySet()) {
             track(namespace, from);
         }
         // A collection that is renamed during one pass is found by the next.
-        for (int pass = 1; pass <= ROUNDS_MAX; pass++) {
+        for (int pass = 1; pass <= MAX_ROUNDS; pass++) {
             for (CollectionRow collection : unshardedOn(database, from)) {
-                migrate(collection, from, to, pass == ROUNDS_MAX);
+                migrate(collection, from, to, pass == MAX_ROUNDS);
             }
             if (unshardedOn(database, from).isEmpty()) {
                 break;
             }
         }
         Map<Namespace, UUID> moved = new TreeMap<>();
-        for (CollectionRow collection : services.catalog().collections(Optional.of(database))) {
+        for (CollectionRow collection : catalog.collections(Optional.of(database))) {
             // A collection that moveCollection is taking elsewhere stays tracked.
             if (isUnshardedOn(collection, to) && !Reshardings.isMarked(collection)) {
                 moved.put(collection.namespace(), collection.uuid());
@@ -224,17 +242,16 @@ public final class PrimaryMoves {
     }
 
     private List<CollectionRow> unshardedOn(String database, ShardId shard) {
-        return services.catalog().collections(Optional.of(database)).stream()
+        return catalog.collections(Optional.of(database)).stream()
                 .filter(collection -> isUnshardedOn(collection, shard))
                 .toList();
     }
 
     /** False also if the collection was dropped, renamed, replaced or sharded since it was listed. */
     private boolean isUnshardedOn(CollectionRow listed, ShardId shard) {
-        return services.catalog()
-                .collection(listed.namespace())
+        return catalog.collection(listed.namespace())
                 .filter(now -> now.uuid().equals(listed.uuid()) && now.isUnsplittable())
-                .flatMap(now -> services.catalog().table(now.namespace()))
+                .flatMap(now -> catalog.table(now.namespace()))
                 .filter(table -> table.shards().contains(shard))
                 .isPresent();
     }
@@ -245,50 +262,50 @@ public final class PrimaryMoves {
             return;
         }
         Namespace namespace = collection.namespace();
-        ShardKey key = MoveCollectionCommands.ID;
+        ShardKey key = CollectionTracker.UNSHARDED_KEY;
         try {
             if (lastPass) {
-                moves.move(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+                migrations.move(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
             } else {
-                var _ = moves.moveUnlessDdl(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+                var _ = migrations.moveUnlessDdl(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
             }
-        } catch (CommandException failed) {
+        } catch (CommandException e) {
             operation.checkAlive();
             boolean unchanged = isUnshardedOn(collection, from) || isUnshardedOn(collection, to);
-            if (lastPass || (unchanged && failed.code() != CONFLICTING_OPERATION_IN_PROGRESS)) {
-                throw failed;
+            if (lastPass || (unchanged && e.code() != CONFLICTING_OPERATION_IN_PROGRESS)) {
+                throw e;
             }
         }
     }
 
     private void track(Namespace namespace, ShardId from) {
         try {
-            MoveCollectionCommands.track(services, namespace, from, operation);
-        } catch (CommandException failed) {
-            boolean changed = failed.code() == NAMESPACE_NOT_FOUND
-                    || services.catalog().collection(namespace).isPresent();
+            tracker.track(namespace, from, operation);
+        } catch (CommandException e) {
+            boolean changed = e.code() == NAMESPACE_NOT_FOUND
+                    || catalog.collection(namespace).isPresent();
             if (!changed) {
-                throw failed;
+                throw e;
             }
-            // Dropped meanwhile, or sharded: then it stays where its chunks are.
+            // The collection was dropped or sharded concurrently, so it needs no move.
             operation.checkAlive();
         }
     }
 
-    /** Both shards learn that the collections are tracked no more, and the old primary drops what it has of them. */
-    private void settle(ShardId from, ShardId to, Map<Namespace, UUID> moved) {
+    /** Informs both shards that the collections are untracked, and drops the empty ones on the old primary shard. */
+    private void refreshAndDropSources(ShardId from, ShardId to, Map<Namespace, UUID> moved) {
         for (Namespace namespace : moved.keySet()) {
             var _ = call(to, new RefreshPlacementRequest(namespace, true).toBson());
         }
         dropEmptied(from, moved);
     }
 
-    /** Bounded: what a shard does not do in time is asked for again with the whole move, which is done in steps that may be repeated. */
+    /** Runs a shard command. After a timeout, the coordinator repeats the whole move, whose steps are idempotent. */
     private BsonDocument call(ShardId shard, BsonDocument command) {
-        return services.shards().call(shard, command, operation.deadline().atMost(CALL_MILLIS));
+        return shards.call(shard, command, operation.deadline().atMost(SHARD_TIMEOUT_MILLIS));
     }
 
-    /** @param emptied by name and UUID: others may have been made under these names since */
+    /** Drops by name and UUID, because a client may have reused a name. */
     private void dropEmptied(ShardId shard, Map<Namespace, UUID> emptied) {
         emptied.forEach((namespace, uuid) -> {
             var _ = call(shard, new DropEmptiedRequest(namespace, uuid).toBson());

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.resharding;
 
-import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
@@ -13,25 +12,19 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
-import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.CollectionTracker;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
-import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
-import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
-import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
@@ -49,16 +42,14 @@ import org.bson.BsonString;
  * chunk of {@code {_id: 1}} that is never split. It is read and written meanwhile.
  */
 public final class MoveCollectionCommands {
-    public static final ShardKey ID = ShardKey.parse(new BsonDocument("_id", new BsonInt32(1)));
-
     private final ConfigServices services;
     private final ChunkMigrations moves;
     private final ReshardingOperations copies;
 
-    public MoveCollectionCommands(ConfigServices services, ChunkMigrations moves) {
+    public MoveCollectionCommands(ConfigServices services, ChunkMigrations moves, ReshardingOperations copies) {
         this.services = services;
         this.moves = moves;
-        this.copies = new ReshardingOperations(services);
+        this.copies = copies;
     }
 
     private record Request(Namespace namespace, Optional<ShardId> to) {}
@@ -106,7 +97,7 @@ public final class MoveCollectionCommands {
                 .shard(services.catalog().resolve(request.to.orElseThrow()))
                 .id();
         BsonDocument body = body(Purpose.MOVE, Optional.of(to));
-        Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
+        Optional<BsonDocument> ended = copies.joinRunning(request.namespace, body, operation);
         if (ended.isPresent()) {
             return ended.get();
         }
@@ -119,7 +110,7 @@ public final class MoveCollectionCommands {
                 ? new BsonDocument()
                 : copies.run(
                         row,
-                        ReshardingOperations.Form.whole(
+                        ReshardingOperations.Layout.whole(
                                 row.key(), services.catalog().taker(to).id(), Purpose.MOVE),
                         body,
                         operation);
@@ -160,44 +151,11 @@ public final class MoveCollectionCommands {
         DatabaseRow database = services.catalog()
                 .database(namespace.database())
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace));
-        track(services, namespace, database.primary(), operation);
+        services.tracker().track(namespace, database.primary(), operation);
         return services.catalog()
                 .collection(namespace)
                 .orElseThrow(() ->
                         NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped during the operation", namespace));
-    }
-
-    /** Begins to track a collection that exists on a shard as one that is never split. */
-    public static void track(ConfigServices services, Namespace namespace, ShardId shard, Operation operation) {
-        UntrackedReply there = UntrackedReply.parse(
-                services.shards().call(shard, untracked(services, namespace.database()), operation.deadline()));
-        if (there.views().stream().anyMatch(view -> view.namespace().equals(namespace))) {
-            throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
-                    "Cannot move view '%s'. Views move with their database; use movePrimary.", namespace);
-        }
-        if (there.collections().stream()
-                .noneMatch(collection -> collection.namespace().equals(namespace))) {
-            throw NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);
-        }
-        ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
-                namespace,
-                ID,
-                Set.of(ShardingOption.SIMPLE_COLLATION, ShardingOption.UNSPLITTABLE),
-                List.of(shard),
-                1,
-                List.of(),
-                services.ids().objectId(),
-                services.store().tick(),
-                services.clock().wallMillis()));
-        BsonDocument unused = services.driver().run(coordinator, operation);
-    }
-
-    /** Asks a shard for what it has of a database that the catalog does not know. */
-    public static BsonDocument untracked(ConfigServices services, String database) {
-        List<String> tracked = services.catalog().collections(Optional.of(database)).stream()
-                .map(row -> row.namespace().toString())
-                .toList();
-        return new UntrackedRequest(database, tracked).toBson();
     }
 
     private BsonDocument unshard(Request request, Operation operation) {
@@ -206,18 +164,22 @@ public final class MoveCollectionCommands {
                 .map(services.catalog()::resolve)
                 .map(id -> services.catalog().shard(id).id());
         BsonDocument body = body(Purpose.UNSHARD, to);
-        Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
+        Optional<BsonDocument> ended = copies.joinRunning(request.namespace, body, operation);
         if (ended.isPresent()) {
             return ended.get();
         }
         if (to.isEmpty()
                 && services.catalog().collection(request.namespace).isEmpty()
-                && CollectionLookup.isOnPrimary(services, request.namespace, operation)) {
+                && services.lookup().isOnPrimary(request.namespace, operation)) {
             return new BsonDocument();
         }
-        CollectionRow row = CollectionLookup.sharded(services, request.namespace, operation);
+        CollectionRow row = services.lookup().sharded(request.namespace, operation);
         ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
-        return copies.run(row, ReshardingOperations.Form.whole(ID, taker, Purpose.UNSHARD), body, operation);
+        return copies.run(
+                row,
+                ReshardingOperations.Layout.whole(CollectionTracker.UNSHARDED_KEY, taker, Purpose.UNSHARD),
+                body,
+                operation);
     }
 
     /** What was asked for, to know it again. */
@@ -229,7 +191,7 @@ public final class MoveCollectionCommands {
 
     /** The shard that holds the least of all sharded collections together. */
     private ShardId least() {
-        ClusterState state = moves.gather();
+        ClusterState state = moves.clusterState();
         return state.shards().stream()
                 .filter(shard -> !shard.draining())
                 .map(ClusterState.Shard::id)

@@ -19,7 +19,6 @@ import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.catalog.RetainedLayout;
-import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
@@ -43,11 +42,11 @@ public final class ReshardCommands {
     private final ReversibleResharding reversible;
     private final UniqueIndexes uniqueIndexes;
 
-    public ReshardCommands(ConfigServices services, UniqueIndexes uniqueIndexes) {
+    public ReshardCommands(ConfigServices services, UniqueIndexes uniqueIndexes, ReshardingOperations copies) {
         this.services = services;
         this.uniqueIndexes = uniqueIndexes;
         reversible = new ReversibleResharding(services);
-        this.copies = new ReshardingOperations(services);
+        this.copies = copies;
     }
 
     /** @param body as the client sent it, but for what has no bearing on the result: to know the request again */
@@ -148,9 +147,10 @@ public final class ReshardCommands {
 
     private BsonDocument reshard(Request request, Operation operation) {
         Namespace namespace = request.namespace();
-        CollectionRow row = CollectionLookup.sharded(services, namespace, operation);
-        Optional<BsonDocument> ended =
-                request.dryRun().isPresent() ? Optional.empty() : copies.joined(namespace, request.body(), operation);
+        CollectionRow row = services.lookup().sharded(namespace, operation);
+        Optional<BsonDocument> ended = request.dryRun().isPresent()
+                ? Optional.empty()
+                : copies.joinRunning(namespace, request.body(), operation);
         if (ended.isPresent()) {
             return retainedLayout(namespace);
         }
@@ -171,11 +171,12 @@ public final class ReshardCommands {
                         sameKey
                                 ? row.key()
                                 : HashSelection.forCopy(
-                                        services, request.wanted().key()));
-        ReshardingOperations.Form form = form(row, wanted, request.simpleCollation(), operation);
+                                        services.store().formatVersion(),
+                                        request.wanted().key()));
+        ReshardingOperations.Layout layout = layout(row, wanted, request.simpleCollation(), operation);
         Optional<GlobalOption> setting = request.globalUniqueIndexes().or(row::globalUniqueIndexes);
         Function<CollectionRow, ReshardPlan> planner = current -> {
-            ReshardPlan plan = copies.plan(current, form);
+            ReshardPlan plan = copies.plan(current, layout);
             return request.reversibleSeconds().isPresent()
                     ? reversible.addReversal(
                             plan, current, request.reversibleSeconds().getAsLong())
@@ -187,18 +188,21 @@ public final class ReshardCommands {
             return new ReshardDryRun(services, plan, converts, operation)
                     .run(request.dryRun().get());
         }
-        convertIndexes(form, row, setting, operation);
+        convertIndexes(layout, row, setting, operation);
         var _ = copies.run(row, planner, request.body(), operation);
         return retainedLayout(namespace);
     }
 
     /** Makes the unique indexes global that the new key requires, while the present key still enforces them. */
     private void convertIndexes(
-            ReshardingOperations.Form form, CollectionRow row, Optional<GlobalOption> setting, Operation operation) {
+            ReshardingOperations.Layout layout,
+            CollectionRow row,
+            Optional<GlobalOption> setting,
+            Operation operation) {
         if (setting.isEmpty()) {
             return;
         }
-        ReshardPlan plan = copies.plan(row, form);
+        ReshardPlan plan = copies.plan(row, layout);
         boolean converts = needsConversion(row, plan, operation);
         if (!converts && setting.equals(row.globalUniqueIndexes())) {
             return;
@@ -238,15 +242,15 @@ public final class ReshardCommands {
             boolean simpleCollation,
             BsonDocument body,
             Operation operation) {
-        ReshardingOperations.Form form = form(row, wanted, simpleCollation, operation);
-        convertIndexes(form, row, row.globalUniqueIndexes(), operation);
-        return copies.run(row, form, body, operation);
+        ReshardingOperations.Layout layout = layout(row, wanted, simpleCollation, operation);
+        convertIndexes(layout, row, row.globalUniqueIndexes(), operation);
+        return copies.run(row, layout, body, operation);
     }
 
-    private ReshardingOperations.Form form(
+    private ReshardingOperations.Layout layout(
             CollectionRow row, ReshardChunks.Wanted wanted, boolean simpleCollation, Operation operation) {
         ReshardChunks chunks = new ReshardChunks(services, row, wanted);
-        return new ReshardingOperations.Form(
+        return new ReshardingOperations.Layout(
                 wanted.key(), chunks.parts(operation), chunks.zoneRows(), simpleCollation, Purpose.RESHARD);
     }
 }

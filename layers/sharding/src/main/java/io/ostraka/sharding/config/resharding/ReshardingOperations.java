@@ -10,14 +10,18 @@ import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import java.util.List;
 import java.util.Optional;
@@ -26,29 +30,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs operations that replace a collection with a copy: resharding, moving and unsharding. Only one runs per
  * collection; an identical request waits for it.
  */
+@NullMarked
 public final class ReshardingOperations {
 
     /**
-     * What a copy will be like.
+     * The layout of the new collection.
      *
-     * @param parts its first chunks
-     * @param zones the rows of {@code config.tags} it will have
-     * @param simpleCollation whether the client knows that the order of a shard key is that of bytes
+     * @param parts the initial chunks
+     * @param zones the documents for {@code config.tags}
+     * @param simpleCollation whether the client has specified the simple collation for the shard key
      */
-    record Form(
+    record Layout(
             ShardKey key,
             List<ReshardPlan.Part> parts,
             List<BsonDocument> zones,
             boolean simpleCollation,
             Purpose purpose) {
         /** One chunk on one shard, which is never split. */
-        static Form whole(ShardKey key, ShardId shard, Purpose purpose) {
-            return new Form(
+        static Layout whole(ShardKey key, ShardId shard, Purpose purpose) {
+            return new Layout(
                     key,
                     List.of(new ReshardPlan.Part(key.lowestBound(), key.highestBound(), shard)),
                     List.of(),
@@ -57,10 +63,26 @@ public final class ReshardingOperations {
         }
     }
 
-    private final ConfigServices services;
+    private final ClusterCatalog catalog;
+    private final CatalogStore store;
+    private final Reshardings reshardings;
+    private final CoordinatorDriver driver;
+    private final Clock clock;
+    private final Ids ids;
 
-    public ReshardingOperations(ConfigServices services) {
-        this.services = services;
+    public ReshardingOperations(
+            ClusterCatalog catalog,
+            CatalogStore store,
+            Reshardings reshardings,
+            CoordinatorDriver driver,
+            Clock clock,
+            Ids ids) {
+        this.catalog = catalog;
+        this.store = store;
+        this.reshardings = reshardings;
+        this.driver = driver;
+        this.clock = clock;
+        this.ids = ids;
     }
 
     static BsonDocument id(Namespace namespace) {
@@ -68,19 +90,17 @@ public final class ReshardingOperations {
     }
 
     /**
-     * Waits for a copy that was begun by the same request; empty if none is under way.
-     *
-     * @param body what was asked for
-     * @throws CommandException 338 if another one is
+     * Waits for a running operation with the same request {@code body}, and returns its reply; empty if none is running. Throws
+     * ReshardCollectionInProgress if a different one is running.
      */
-    public Optional<BsonDocument> joined(Namespace namespace, BsonDocument body, Operation operation) {
+    public Optional<BsonDocument> joinRunning(Namespace namespace, BsonDocument body, Operation operation) {
         // Read first: once the resharding has committed, the running operation can be its revert.
-        Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id(namespace));
-        Optional<BsonDocument> running = services.driver().running(id(namespace));
+        Optional<CompletableFuture<BsonDocument>> result = driver.resultOf(id(namespace));
+        Optional<BsonDocument> running = driver.running(id(namespace));
         if (running.isEmpty() || result.isEmpty()) {
             return Optional.empty();
         }
-        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        Optional<CollectionRow> row = catalog.collection(namespace);
         if (!running.get().equals(body)
                 || row.filter(RetainedLayout::wasReverted).isPresent()) {
             row.ifPresent(found -> RetainedLayout.reject(found, "reshard or move"));
@@ -91,32 +111,28 @@ public final class ReshardingOperations {
         return Optional.of(
                 row.flatMap(RetainedLayout::of).isPresent()
                         ? new BsonDocument()
-                        : services.driver().await(result.get(), operation));
+                        : driver.await(result.get(), operation));
     }
 
-    /**
-     * Copies a collection and puts the copy in its place.
-     *
-     * @param body what was asked for: who asks for the same again waits for the end
-     */
-    public BsonDocument run(CollectionRow row, Form form, BsonDocument body, Operation operation) {
-        return run(row, current -> plan(current, form), body, operation);
+    /** Replaces a collection with a copy. A later request with the same {@code body} waits for this one. */
+    public BsonDocument run(CollectionRow row, Layout layout, BsonDocument body, Operation operation) {
+        return run(row, current -> plan(current, layout), body, operation);
     }
 
-    ReshardPlan plan(CollectionRow row, Form form) {
+    ReshardPlan plan(CollectionRow row, Layout layout) {
         return new ReshardPlan(
-                services.ids().uuid(),
+                ids.uuid(),
                 row.namespace(),
                 row.uuid(),
                 row.generation(),
-                form.key,
-                services.ids().uuid(),
-                new Generation(services.ids().objectId(), services.store().tick()),
-                form.parts,
-                form.zones,
-                form.simpleCollation,
-                services.clock().wallMillis(),
-                form.purpose,
+                layout.key,
+                ids.uuid(),
+                new Generation(ids.objectId(), store.tick()),
+                layout.parts,
+                layout.zones,
+                layout.simpleCollation,
+                clock.wallMillis(),
+                layout.purpose,
                 false,
                 Optional.empty());
     }
@@ -125,20 +141,19 @@ public final class ReshardingOperations {
     BsonDocument run(
             CollectionRow row, Function<CollectionRow, ReshardPlan> planner, BsonDocument body, Operation operation) {
         // A resharding may have started during the sampling.
-        Optional<BsonDocument> same = joined(row.namespace(), body, operation);
+        Optional<BsonDocument> same = joinRunning(row.namespace(), body, operation);
         if (same.isPresent()) {
             return same.get();
         }
         Supplier<Coordinator> resharding = () -> new ReshardCollection(
                 body,
                 planner.apply(current(row)),
-                services.catalog().shards().stream().map(ShardRow::id).toList());
-        return services.driver().run(resharding.get(), resharding, operation);
+                catalog.shards().stream().map(ShardRow::id).toList());
+        return driver.run(resharding.get(), resharding, operation);
     }
 
     private CollectionRow current(CollectionRow row) {
-        return services.catalog()
-                .collection(row.namespace())
+        return catalog.collection(row.namespace())
                 .filter(now -> now.uuid().equals(row.uuid())
                         && now.key().equals(row.key())
                         && now.isUnsplittable() == row.isUnsplittable())
@@ -147,56 +162,53 @@ public final class ReshardingOperations {
                         row.namespace()));
     }
 
-    /** Starts the critical section after the clone, even if recipients are behind. @throws CommandException 339, 340 */
+    /** Starts the critical section after the clone, even if recipients are behind. Fails as {@link #abort} does. */
     void commit(Namespace namespace, Purpose purpose) {
-        ask(namespace, purpose, Reshardings.Ask.COMMIT);
+        requestDecision(namespace, purpose, Reshardings.Ask.COMMIT);
     }
 
-    /** Ends it, and waits until nothing is left of it. @throws CommandException 339 if none runs; 340 if it is too late */
+    /**
+     * Aborts an operation and waits for its cleanup. Throws NoSuchReshardCollection if none is running, and
+     * ReshardCollectionCommitted if it has committed.
+     */
     void abort(Namespace namespace, Purpose purpose, Operation operation) {
-        Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id(namespace));
-        ask(namespace, purpose, Reshardings.Ask.ABORT);
-        Optional<CompletableFuture<BsonDocument>> aborting =
-                result.or(() -> services.driver().resultOf(id(namespace)));
+        Optional<CompletableFuture<BsonDocument>> result = driver.resultOf(id(namespace));
+        requestDecision(namespace, purpose, Reshardings.Ask.ABORT);
+        Optional<CompletableFuture<BsonDocument>> aborting = result.or(() -> driver.resultOf(id(namespace)));
         if (aborting.isEmpty()) {
             return;
         }
         try {
-            var _ = services.driver().await(aborting.get(), operation);
-        } catch (CommandException ended) {
+            var _ = driver.await(aborting.get(), operation);
+        } catch (CommandException e) {
             operation.checkAlive();
-            if (ended.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
-                throw ended;
+            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw e;
             }
             return;
         }
         throw RESHARD_COLLECTION_COMMITTED.because("The %s of '%s' was already committed", purpose.word(), namespace);
     }
 
-    private void ask(Namespace namespace, Purpose purpose, Reshardings.Ask ask) {
+    private void requestDecision(Namespace namespace, Purpose purpose, Reshardings.Ask ask) {
         try {
-            services.reshardings().ask(namespace, Set.of(purpose), ask);
-        } catch (CommandException none) {
-            if (services.catalog()
-                    .collection(namespace)
-                    .flatMap(RetainedLayout::of)
-                    .isPresent()) {
+            reshardings.ask(namespace, Set.of(purpose), ask);
+        } catch (CommandException e) {
+            if (catalog.collection(namespace).flatMap(RetainedLayout::of).isPresent()) {
                 throw RESHARD_COLLECTION_COMMITTED.because(
                         "The resharding of '%s' has committed and is reversible. Run revertReshardCollection or finalizeReshardCollection.",
                         namespace);
             }
-            if (services.reshardings().isAborting(id(namespace), purpose)) {
+            if (reshardings.isAborting(id(namespace), purpose)) {
                 if (ask == Reshardings.Ask.ABORT) {
                     return;
                 }
-                throw none;
+                throw e;
             }
-            boolean marked = services.catalog()
-                    .collection(namespace)
-                    .filter(Reshardings::isMarked)
-                    .isPresent();
-            if (marked || services.driver().running(id(namespace)).isEmpty()) {
-                throw none;
+            boolean marked =
+                    catalog.collection(namespace).filter(Reshardings::isMarked).isPresent();
+            if (marked || driver.running(id(namespace)).isEmpty()) {
+                throw e;
             }
             throw RESHARD_COLLECTION_COMMITTED.because(
                     "The %s of '%s' is already finishing", purpose.word(), namespace);
@@ -204,19 +216,17 @@ public final class ReshardingOperations {
     }
 
     /**
-     * Takes away a mark that nothing stands behind, as a restored catalog may have: a copy that runs is never without its
-     * coordinator, which leaves nothing behind.
-     *
-     * @throws CommandException 338 if one runs
+     * Removes a resharding marker that has no coordinator, as in a restored catalog. Throws ReshardCollectionInProgress if an
+     * operation is running.
      */
     void cleanUp(Namespace namespace) {
-        if (services.driver().running(id(namespace)).isPresent()) {
-            services.catalog().collection(namespace).ifPresent(row -> RetainedLayout.reject(row, "clean up"));
+        if (driver.running(id(namespace)).isPresent()) {
+            catalog.collection(namespace).ifPresent(row -> RetainedLayout.reject(row, "clean up"));
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
                     "Cannot clean up '%s' while it is being resharded. Run sh.abortReshardCollection, which "
                             + "also cleans up.",
                     namespace);
         }
-        services.reshardings().unmark(namespace);
+        reshardings.unmark(namespace);
     }
 }

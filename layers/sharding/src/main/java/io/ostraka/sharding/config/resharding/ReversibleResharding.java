@@ -11,7 +11,6 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
-import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +94,7 @@ final class ReversibleResharding {
         BsonDocument id = ReshardingOperations.id(namespace);
         while (true) {
             Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id);
-            CollectionRow collection = CollectionLookup.sharded(services, namespace, operation);
+            CollectionRow collection = services.lookup().sharded(namespace, operation);
             boolean retained = RetainedLayout.of(collection).isPresent();
             if (Reshardings.isMarked(collection) && (!retained || result.isEmpty())) {
                 throw ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(

@@ -17,7 +17,6 @@ import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.lock.LockTable;
 import io.ostraka.sharding.remote.ShardCaller;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -39,6 +38,9 @@ public record ConfigServices(
         CoordinatorDriver driver,
         MigrationRunner moves,
         ShardCaller shards,
+        CollectionLookup lookup,
+        CollectionTracker tracker,
+        CollectionDrops drops,
         Direct direct,
         Clock clock,
         Ids ids) {
@@ -65,11 +67,6 @@ public record ConfigServices(
     /** Runs a change of the shards or their zones while no other one runs. Not reentrant. */
     public <T> T withShardsLocked(Operation operation, Supplier<T> change) {
         return locks().with(LockRequest.topologyChange(operation.command()), operation, change);
-    }
-
-    /** Notes an act in {@code config.changelog} that changes no row with it. */
-    public void log(String what, String namespace, BsonDocument details) {
-        store.commit(List.of(changelog.change(what, namespace, details)));
     }
 
     /** Speaks to a process by its address. */

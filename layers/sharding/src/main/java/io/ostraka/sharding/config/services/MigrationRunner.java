@@ -149,13 +149,13 @@ public final class MigrationRunner implements AutoCloseable {
             }
             // The donor cannot: unless the plan was decided already, it ends here.
             reason = e.getMessage();
-            plans.settle(plan.id(), reason);
+            plans.abortIfOpen(plan.id(), reason);
             if (Interruptions.includes(e)) {
                 // The donor leaves its critical section only if it runs again and reads the decision.
                 throw e;
             }
         }
-        Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
+        Decision decision = plans.abortIfOpen(plan.id(), "the donor stopped without committing or aborting");
         if (decision == Decision.ABORTED) {
             shards.call(plan.to(), new AbortReceiveRequest(plan).toBson(), Deadline.never(clock));
         }
