@@ -31,7 +31,7 @@ public final class TestRun {
         return documents;
     }
 
-    /** A context with the default limits and its own memory budget. */
+    /** A context with the default limits and its own memory pool. */
     public static RunContext within(MemoryPool budget) {
         QueryLimits limits = QueryLimits.DEFAULT;
         return new RunContext(

@@ -173,11 +173,6 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         killIf(entry -> entry.lsid.filter(lsid::equals).isPresent() && entry.isOf(number));
     }
 
-    /** Ends all cursors of a namespace, as when a collection is dropped. */
-    public void killNamespace(String namespace) {
-        killIf(entry -> entry.namespace.equals(namespace));
-    }
-
     /** Closes the cursors that have timed out. */
     @Override
     public void closeIdle() {

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The records that an operator has already returned, charged to the memory budget. Record numbers are mostly
+ * The records that an operator has already returned, charged to the memory pool. Record numbers are mostly
  * consecutive, so 64 neighbors share one entry. Not thread-safe.
  */
 @NullMarked

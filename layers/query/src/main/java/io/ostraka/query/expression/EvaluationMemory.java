@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class EvaluationMemory implements AutoCloseable {
-    /** Decoding a smaller document cannot fill a step of the budget by much, so it is not measured. */
+    /** Decoding a smaller document takes little memory, so it is not measured. */
     private static final int SMALL_DOCUMENT_BYTES = 32 << 10;
 
     private static final int SMALL_OPERANDS = 64;

@@ -27,7 +27,7 @@ public final class Pattern {
     /** A larger program is compiled again if {@link LargePrograms} has dropped it. */
     private static final int MAX_RETAINED_BYTES = 1_024;
 
-    /** Without loops or calls, a program of this length has a stack too small to be charged to the memory budget. */
+    /** Without loops or calls, a program of this length has a stack too small to be charged to the memory pool. */
     private static final int MAX_UNCHARGED_INSTRUCTIONS = 8_192;
 
     private final String source;

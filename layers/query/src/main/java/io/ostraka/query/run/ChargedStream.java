@@ -13,7 +13,7 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that holds a fixed amount of the memory budget until it is closed. */
+/** A stream that holds a fixed amount of the memory pool until it is closed. */
 @NullMarked
 public final class ChargedStream implements DocumentStream {
     private static final long OPEN_PLAN_BYTES = 4 << 10;

@@ -39,7 +39,7 @@ public final class KeyedRuns implements AutoCloseable {
     private final Optional<OperatorMemory> memory;
     private final List<Run> runs = new ArrayList<>();
 
-    /** Creates the runs of a query, whose merges are charged to the memory budget. */
+    /** Creates the runs of a query, whose merges are charged to the memory pool. */
     public KeyedRuns(RunContext context) {
         this(
                 context.spill(),
@@ -47,7 +47,7 @@ public final class KeyedRuns implements AutoCloseable {
                 Optional.of(new OperatorMemory("Merging spilled data", context)));
     }
 
-    /** Creates runs outside the memory budget. The caller must limit {@link #size} and {@link #mergeBytes()}. */
+    /** Creates runs outside the memory pool. The caller must limit {@link #size} and {@link #mergeBytes()}. */
     public KeyedRuns(SpillSpace spill, Runnable checkpoint) {
         this(spill, checkpoint, Optional.empty());
     }

@@ -20,7 +20,7 @@ final class ExhaustCursor {
 
     /**
      * Whether the server repeats the request. An empty batch ends the stream, so that an idle tailable cursor does not spin.
-     * The repeated request is not charged to the memory budget, so it must be small.
+     * The repeated request is not charged to the memory pool, so it must be small.
      */
     static boolean continues(Message request, Reply reply) {
         if (!request.has(Message.EXHAUST_ALLOWED)

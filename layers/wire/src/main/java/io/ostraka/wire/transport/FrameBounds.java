@@ -14,7 +14,7 @@ public record FrameBounds(int maxBytes) {
     /** What clients are told: 48 000 000 bytes. */
     public static final FrameBounds DEFAULT = new FrameBounds(48_000_000);
 
-    /** Fits a handshake or login. Before a login, only messages up to this size are exempt from the memory budget. */
+    /** Fits a handshake or login. Before a login, only messages up to this size are exempt from the memory pool. */
     public static final int HANDSHAKE_BYTES = 4 << 10;
 
     /** Room for the header and the generic fields around a body. */
