@@ -41,7 +41,7 @@ public final class OperationWrites {
         return unrejected.get();
     }
 
-    /** Records an effect that is no write: a cursor has advanced, or a transaction has run a statement. */
+    /** Records an effect that is no write: a cursor has advanced, or a statement must not run again. */
     public void markUnrepeatable() {
         unrepeatable = true;
     }

@@ -56,6 +56,11 @@ final class BatchResult {
         return matched;
     }
 
+    /** The number of documents written so far. */
+    long changed() {
+        return counts ? modified + upserted.size() : matched;
+    }
+
     boolean hasErrors() {
         return !errors.isEmpty();
     }

@@ -89,6 +89,9 @@ public final class BatchWriter {
             operation.checkAlive();
             stale = null;
             int before = pending.size();
+            if (ordered && result.changed() < statements.size() - before) {
+                operation.markUnrecordedStatement();
+            }
             // In a transaction any error discards all inserts, so they need no order between shards.
             if ((!ordered && !insertsEntries())
                     || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {

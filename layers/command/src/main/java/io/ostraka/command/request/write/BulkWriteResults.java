@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -57,9 +58,19 @@ public final class BulkWriteResults {
             if (results.stopped) {
                 break;
             }
+            if (request.ordered() && results.changed() < run.first()) {
+                operation.markUnrecordedStatement();
+            }
             results.run(run, runner);
         }
         return results;
+    }
+
+    /** The number of documents written so far. A statement of a retryable write changes at most one. */
+    private long changed() {
+        return Stream.of("nInserted", "nModified", "nUpserted", "nDeleted")
+                .mapToLong(name -> totals.getOrDefault(name, 0L))
+                .sum();
     }
 
     private void run(Run run, Runner runner) {
