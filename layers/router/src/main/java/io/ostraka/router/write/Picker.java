@@ -230,6 +230,9 @@ public final class Picker {
         try {
             return Optional.of(upsertShard.get());
         } catch (CommandException invalid) {
+            if (invalid.isOverload()) {
+                throw invalid;
+            }
             return Optional.empty();
         }
     }

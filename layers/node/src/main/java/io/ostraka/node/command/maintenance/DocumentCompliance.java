@@ -53,6 +53,9 @@ final class DocumentCompliance implements Consumer<RawDocument> {
         try {
             return validator.test(document);
         } catch (CommandException evaluationFailed) {
+            if (evaluationFailed.isOverload()) {
+                throw evaluationFailed;
+            }
             return false;
         }
     }
