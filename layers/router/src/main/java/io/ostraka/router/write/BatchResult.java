@@ -17,35 +17,37 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** What a batch has done so far, as the client will be told. */
+/** Accumulates the counts, upserts and errors of a write batch for the reply to the client. */
+@NullMarked
 final class BatchResult {
-    private final boolean counts;
+    private final boolean reportsModified;
     private final TreeMap<Integer, RawDocument> errors = new TreeMap<>();
     private final TreeMap<Integer, RawDocument> upserted = new TreeMap<>();
     private final UpsertedIdLimit upsertedIds = new UpsertedIdLimit();
-    private final List<BsonValue> concernErrors = new ArrayList<>();
+    private final List<BsonValue> writeConcernErrors = new ArrayList<>();
     private final TreeSet<Integer> retried = new TreeSet<>();
     private long matched;
     private long modified;
 
-    /** @param counts whether {@code nModified} is told */
-    BatchResult(boolean counts) {
-        this.counts = counts;
+    /** Creates an empty result. Only the reply to an update has {@code nModified}. */
+    BatchResult(boolean reportsModified) {
+        this.reportsModified = reportsModified;
     }
 
     /** Adds a reply's counts. The caller decides about its errors. */
     void add(ShardWriteReply reply) {
         matched += reply.matched();
         modified += reply.modified();
-        reply.writeConcernError().ifPresent(concernErrors::add);
+        reply.writeConcernError().ifPresent(writeConcernErrors::add);
         retried.addAll(reply.retriedStatements());
     }
 
     /** Adds a reply's counts and upserts. {@code indexAt} maps a position in the shard's request to the client's batch. */
     void add(ShardWriteReply reply, IntUnaryOperator indexAt) {
         add(reply);
-        reply.upserts().forEach(upsert -> upserted(indexAt.applyAsInt(upsert.position()), upsert.id()));
+        reply.upserts().forEach(upsert -> addUpsert(indexAt.applyAsInt(upsert.position()), upsert.id()));
     }
 
     void addMatched(long count) {
@@ -58,14 +60,14 @@ final class BatchResult {
 
     /** The number of documents written so far. */
     long changed() {
-        return counts ? modified + upserted.size() : matched;
+        return reportsModified ? modified + upserted.size() : matched;
     }
 
     boolean hasErrors() {
         return !errors.isEmpty();
     }
 
-    private void upserted(int index, BsonValue id) {
+    private void addUpsert(int index, BsonValue id) {
         upsertedIds.add(id);
         upserted.put(
                 index, new RawBuilder(32).put("index", index).put("_id", id).build());
@@ -91,7 +93,7 @@ final class BatchResult {
         error(index, RawDocument.of(entry.append("errmsg", new BsonString(error.getMessage()))));
     }
 
-    /** Whether nothing has been done and nothing has failed. */
+    /** Whether no statement has matched, upserted or failed. */
     boolean isUntouched() {
         return matched == 0 && errors.isEmpty() && upserted.isEmpty();
     }
@@ -102,7 +104,7 @@ final class BatchResult {
 
     RawDocument toReply() {
         RawBuilder reply = new RawBuilder().put("n", number(matched));
-        if (counts) {
+        if (reportsModified) {
             reply.put("nModified", number(modified));
         }
         if (!upserted.isEmpty()) {
@@ -121,8 +123,8 @@ final class BatchResult {
             }
             reply.close();
         }
-        if (!concernErrors.isEmpty()) {
-            reply.put("writeConcernError", concernErrors.getFirst());
+        if (!writeConcernErrors.isEmpty()) {
+            reply.put("writeConcernError", writeConcernErrors.getFirst());
         }
         if (!retried.isEmpty()) {
             reply.put(
