@@ -37,6 +37,7 @@ public final class ShardCursor {
     private final boolean needsPrimary;
     private final String database;
     private final String collection;
+    private final Optional<RawDocument> collation;
     private RawDocument opening;
     private final Deque<RawDocument> fetched = new ArrayDeque<>();
     private Optional<DocumentFragments> fragments = Optional.empty();
@@ -52,6 +53,8 @@ public final class ShardCursor {
         host = opened.host();
         needsPrimary = opened.needsPrimary();
         opening = opened.reply();
+        collation = Optional.ofNullable(opening.find("collation"))
+                .map(field -> field.document().compact());
         RawDocument cursor = opening.find("cursor").document();
         String namespace = cursor.find("ns").string();
         int dot = namespace.indexOf('.');
@@ -88,9 +91,9 @@ public final class ShardCursor {
         fragments.ifPresent(DocumentFragments::close);
     }
 
-    /** Returns the collation that the shard reported for a transaction's aggregation. Call it before the first fetch. */
+    /** Returns the collation that the shard reported for a transaction's aggregation. */
     public Optional<RawDocument> reportedCollation() {
-        return Optional.ofNullable(opening.find("collation")).map(RawCursor::document);
+        return collation;
     }
 
     public ShardId shard() {
@@ -112,7 +115,8 @@ public final class ShardCursor {
 
     private void take(RawDocument cursor, String batch) {
         id = cursor.find("id").int64();
-        resumeToken = Optional.ofNullable(cursor.find("postBatchResumeToken")).map(RawCursor::document);
+        resumeToken = Optional.ofNullable(cursor.find("postBatchResumeToken"))
+                .map(field -> field.document().compact());
         RawCursor element = cursor.find(batch).document().cursor();
         while (element.next()) {
             fetched.add(element.document());
@@ -134,6 +138,10 @@ public final class ShardCursor {
     public RawDocument poll() {
         RawDocument next = fragments.isEmpty() ? fetched.poll() : peek();
         assembled = null;
+        if (fetched.isEmpty()) {
+            opening = RawDocument.EMPTY;
+            bufferedBytes = 0;
+        }
         return next;
     }
 
@@ -220,7 +228,7 @@ public final class ShardCursor {
         return id != 0;
     }
 
-    /** The size of the last batch. Any thread may call this. */
+    /** The size of the last batch, until all of it has been taken. Any thread may call this. */
     public long bufferedBytes() {
         return bufferedBytes;
     }
