@@ -19,6 +19,7 @@ class RetryLabelsTest {
             {find: 1}                                              | none     | false | RetryableError
             {update: 1}                                            | write    | false |
             {update: 1, txnNumber: 1}                              | write    | false | RetryableError
+            {update: 1, txnNumber: 1}                              | batch    | false |
             {getMore: 1}                                           | advanced | false |
             {getMore: 1}                                           | advanced | true  | ResumableChangeStreamError
             {update: 1, txnNumber: 1, autocommit: false}           | none     | false | RetryableError
@@ -29,6 +30,10 @@ class RetryLabelsTest {
         Operation operation = Operation.ofProcess("test", "d", Deadline.never(Clock.SYSTEM));
         switch (effect) {
             case "write" -> operation.proposes();
+            case "batch" -> {
+                operation.writes().declareStatements(2);
+                operation.proposes();
+            }
             case "advanced" -> operation.writes().markUnrepeatable();
             default -> {}
         }

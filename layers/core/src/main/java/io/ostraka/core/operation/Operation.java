@@ -362,16 +362,6 @@ public final class Operation {
         return !isInTransaction() && writes.isRepeatable(options.txnNumber().isPresent());
     }
 
-    /**
-     * Records that a statement of an ordered batch has changed nothing. A retryable write stores no result for it, so a second run
-     * of the batch could apply it to what later statements have written.
-     */
-    public void markUnrecordedStatement() {
-        if (options.txnNumber().isPresent() && !isInTransaction()) {
-            writes.markUnrepeatable();
-        }
-    }
-
     /** Whether an error is an overload that should fail the whole command, since that or its transaction can be repeated. */
     public boolean repeatsAfter(CommandException error) {
         return error.isOverload() && (isInTransaction() || isRepeatable());

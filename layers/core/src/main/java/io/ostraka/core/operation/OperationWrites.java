@@ -13,6 +13,7 @@ public final class OperationWrites {
     private final AtomicLong unrejected = new AtomicLong();
     private volatile boolean proposed;
     private volatile boolean unrepeatable;
+    private volatile boolean batch;
     private volatile Optional<BsonTimestamp> admittedAt = Optional.empty();
     private volatile boolean dependsOnOtherShards;
 
@@ -41,14 +42,24 @@ public final class OperationWrites {
         return unrejected.get();
     }
 
-    /** Records an effect that is no write: a cursor has advanced, or a statement must not run again. */
+    /** Records an effect that is no write: a cursor has advanced, or a transaction has run a statement. */
     public void markUnrepeatable() {
         unrepeatable = true;
     }
 
+    /**
+     * Declares a write's number of statements. A batch is not repeated after it has had effects, even if it is retryable:
+     * statements that failed or matched nothing have no stored result, and a router would generate other {@code _id} values.
+     */
+    public void declareStatements(int count) {
+        if (count > 1) {
+            batch = true;
+        }
+    }
+
     /** Whether the operation has had no effect that a second run would have again. */
     public boolean isRepeatable(boolean retryableWrite) {
-        return !unrepeatable && (retryableWrite || !mayHaveApplied());
+        return !unrepeatable && ((retryableWrite && !batch) || !mayHaveApplied());
     }
 
     /** Whether any write was proposed, even if it was rejected. */

@@ -58,11 +58,6 @@ final class BatchResult {
         return matched;
     }
 
-    /** The number of documents written so far. */
-    long changed() {
-        return reportsModified ? modified + upserted.size() : matched;
-    }
-
     boolean hasErrors() {
         return !errors.isEmpty();
     }

@@ -78,6 +78,7 @@ public final class BatchWriter {
     }
 
     public RawDocument run() {
+        operation.writes().declareStatements(statements.size());
         try (backoff) {
             return writeAll();
         }
@@ -89,9 +90,6 @@ public final class BatchWriter {
             operation.checkAlive();
             stale = null;
             int before = pending.size();
-            if (ordered && result.changed() < statements.size() - before) {
-                operation.markUnrecordedStatement();
-            }
             // In a transaction any error discards all inserts, so they need no order between shards.
             if ((!ordered && !insertsEntries())
                     || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {

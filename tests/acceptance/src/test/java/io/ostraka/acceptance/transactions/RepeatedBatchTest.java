@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Overload does not rerun a statement that matched nothing, which would then match what later statements wrote. */
+/** Overload does not rerun a batch that has had effects, since a second run could write something else. */
 @Timeout(120)
 class RepeatedBatchTest {
     @Test
@@ -69,6 +69,24 @@ class RepeatedBatchTest {
             assertThat(reply.getList("writeErrors", Document.class))
                     .singleElement()
                     .satisfies(error -> assertThat(error).containsEntry("index", 2));
+        }
+    }
+
+    @Test
+    void aRouterReportsWhichDocumentsWithGeneratedIdsItHasInserted(@TempDir Path directory) {
+        try (SkewedCluster cluster = new SkewedCluster(directory)) {
+            MongoClient router = cluster.client("router0");
+            new Admin(router).run("{shardCollection: 'app.things', key: {_id: 'hashed'}}");
+            new Admin(cluster.client("shard1")).run("""
+                {configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['insert'],
+                 failInternalCommands: true, errorCode: 146, errorLabels: ['SystemOverloadedError']}}""");
+
+            Document reply = runRetryable(
+                    router, "app", "{insert: 'things', ordered: false, documents: [" + "{}, ".repeat(99) + "{}]}");
+
+            long stored = router.getDatabase("app").getCollection("things").countDocuments();
+            assertThat(reply).containsEntry("n", (int) stored);
+            assertThat(reply.getList("writeErrors", Document.class)).hasSize(100 - (int) stored);
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -53,24 +52,15 @@ public final class BulkWriteResults {
 
     public static BulkWriteResults of(BulkWriteRequest request, Runner runner, Operation operation) {
         BulkWriteResults results = new BulkWriteResults(request, operation);
+        operation.writes().declareStatements(request.ops().size());
         for (Run run : request.runs()) {
             operation.checkAlive();
             if (results.stopped) {
                 break;
             }
-            if (request.ordered() && results.changed() < run.first()) {
-                operation.markUnrecordedStatement();
-            }
             results.run(run, runner);
         }
         return results;
-    }
-
-    /** The number of documents written so far. A statement of a retryable write changes at most one. */
-    private long changed() {
-        return Stream.of("nInserted", "nModified", "nUpserted", "nDeleted")
-                .mapToLong(name -> totals.getOrDefault(name, 0L))
-                .sum();
     }
 
     private void run(Run run, Runner runner) {

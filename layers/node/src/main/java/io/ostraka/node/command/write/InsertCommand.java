@@ -55,6 +55,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     @Override
     public RawDocument run(InsertRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
+        operation.writes().declareStatements(request.documents().size());
         guard.arrive(operation, namespace);
         Optional<Buckets> buckets = Buckets.of(views.catalog(), namespace);
         if (buckets.isPresent()) {

@@ -76,6 +76,7 @@ final class StatementRunner {
             boolean ordered,
             Statement statement,
             Together together) {
+        operation.writes().declareStatements(count);
         transaction = transactions.of(operation);
         boolean unused = sessions.held(operation, session -> {
             forget();
@@ -188,7 +189,7 @@ final class StatementRunner {
         }
     }
 
-    /** A retryable write is repeated as a whole instead, without its session's lock, and so is a transaction's statement. */
+    /** A command that can still be repeated as a whole waits without its session's lock. A transaction repeats its own statements. */
     private RawDocument alone(HeldSession session, int index, Statement statement) {
         if (operation.isRepeatable() || operation.isInTransaction()) {
             return once(session, index, statement);
