@@ -12,7 +12,6 @@ import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.remote.Threads;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,11 +75,10 @@ public class MergeBench {
         List<ShardCursor> cursors = new ArrayList<>();
         for (int shard = 0; shard < SHARDS; shard++) {
             // All is in the first batches: nobody is asked for more.
-            ReplicaSetClient unasked = new ReplicaSetClient(null, "shard" + shard + ":1");
             cursors.add(new ShardCursor(
                     new ShardId("shard" + shard),
-                    unasked,
-                    new MemberReply(unasked.primary(), true, replies.get(shard))));
+                    null,
+                    new MemberReply("shard" + shard + ":1", true, replies.get(shard))));
         }
         MergedCursor.Shape sorted = new MergedCursor.Shape(Optional.of(order), 0, 0, UnaryOperator.identity(), false);
         int bytes = 0;
