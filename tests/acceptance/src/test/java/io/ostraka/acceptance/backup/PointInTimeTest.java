@@ -142,6 +142,7 @@ class PointInTimeTest {
     }
 
     @Test
+    @Tag("long")
     void aTransactionIsAtomicAtEveryStepOfItsCommit() throws IOException {
         start(1);
         try (var _ = follow()) {

@@ -66,6 +66,7 @@ class CrashPointsTest {
     }
 
     @Test
+    @Tag("long")
     void aCheckpointThatWasPublishedButNotLoadedIsRestoredAtStartup() throws Exception {
         assertThat(run(Scenario.CHECKPOINT_INSTALLATION, step -> step.contains("afterPublish")))
                 .isPresent();

@@ -300,6 +300,7 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
     void theNewestSurvivorContinuesAndTheLostMembersStayOut() {
         List<Node> nodes = start(5);
         nodes.get(4).close();

@@ -63,6 +63,7 @@ class KilledWhileMadeTest {
 
     @ParameterizedTest
     @MethodSource("files")
+    @Tag("long")
     void aSetOfOneKeepsItsDataAndItsPlace(String file) {
         Path data = folder.resolve("member0");
         try (ChildProcess alone = ChildProcess.start(

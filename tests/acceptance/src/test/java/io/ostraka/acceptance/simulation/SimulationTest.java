@@ -82,6 +82,7 @@ class SimulationTest {
 
     /** What is written to a new collection is there, also if its database gets another primary shard in that moment. */
     @Test
+    @Tag("long")
     void collectionsMadeWhileTheirDatabaseMovesStay() throws IOException {
         runsPerWorld = SLOW_RUNS;
         run(WORLDS_OF_MOVED_DATABASES, this::moveDatabase);

@@ -33,6 +33,7 @@ class LargeTransactionCatchUpTest {
     }
 
     @Test
+    @Tag("long")
     void aLargeSessionRecordIsNotSentWithEveryEntry(@TempDir Path directory) {
         try (SkewedCluster cluster = new SkewedCluster(directory);
                 ClientSession session = cluster.client("router0").startSession()) {

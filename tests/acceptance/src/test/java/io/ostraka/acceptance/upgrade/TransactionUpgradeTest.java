@@ -16,7 +16,6 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.ClusterByHand;
-import io.ostraka.acceptance.support.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +31,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replaces each process of a format 5 cluster while a client runs transactions across its shards. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TransactionUpgradeTest {
-    private static final List<String> SETS =
-            List.of("config", "a", "b", "b", "b").subList(0, TestSize.of(3, 5));
+    private static final List<String> SETS = List.of("config", "a", "b", "b", "b");
     private static final int ROUTER = SETS.size();
 
     @TempDir
@@ -58,6 +57,7 @@ class TransactionUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void transactionsAndResumeTokensSurvive() throws Exception {
         String release = Release.compile("d319adfd", root.resolve("release"));
         for (int node = 0; node < ROUTER; node++) {
