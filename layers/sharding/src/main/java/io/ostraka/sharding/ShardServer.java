@@ -16,7 +16,6 @@ import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.replication.Leadership;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.mover.MoverParts;
@@ -113,7 +112,6 @@ public final class ShardServer implements AutoCloseable {
                 parts.clock(),
                 member.parameters()::orphanDelayMillis,
                 parts.refreshes());
-        ClientLoad load = new ClientLoad(parts.clock());
         deleter = new RangeDeleter(
                 member.views(),
                 member.orphanDeleter(),
@@ -121,7 +119,7 @@ public final class ShardServer implements AutoCloseable {
                 parts.clock(),
                 RangeDeleter.Limits.DEFAULT,
                 parts.counters(),
-                load);
+                member.background());
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
@@ -136,8 +134,7 @@ public final class ShardServer implements AutoCloseable {
                 parts.clock(),
                 MoveLimits.DEFAULT,
                 () -> duty,
-                parts.counters(),
-                load);
+                parts.counters());
         mover = new Mover(moving);
         resharder = new Resharder(moving, this::identity);
         splitter =
@@ -181,7 +178,6 @@ public final class ShardServer implements AutoCloseable {
                         this::identity,
                         splitter,
                         parts.counters(),
-                        load,
                         () -> primary,
                         () -> DataFormat.DEPARTURES.isAllowedIn(member.formatVersion()),
                         member.set()::askForNoop));

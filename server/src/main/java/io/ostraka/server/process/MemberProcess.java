@@ -11,6 +11,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Clock;
@@ -313,6 +314,12 @@ public final class MemberProcess implements AutoCloseable {
                         0,
                         10_000,
                         member.scrubber()::setMegabytesPerSecond),
+                Parameters.Parameter.number(
+                        "backgroundWorkMaxSlowdownPercent",
+                        BackgroundScheduler.DEFAULT_SLOWDOWN_PERCENT,
+                        0,
+                        Integer.MAX_VALUE,
+                        member.background()::allowSlowdown),
                 Parameters.Parameter.number(
                         "transactionLifetimeLimitSeconds",
                         Transactions.LIFETIME_SECONDS,

@@ -33,6 +33,7 @@ import io.ostraka.wire.transport.FrameBounds;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
@@ -80,6 +81,7 @@ public final class Dispatcher {
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
     private volatile CommandObserver observer = CommandObserver.NONE;
+    private volatile LongConsumer latencies = _ -> {};
     private volatile CommandObserver.Timer timer = (_, _, _, _) -> {};
     private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
 
@@ -133,6 +135,11 @@ public final class Dispatcher {
 
     public void timeWith(CommandObserver.Timer commands) {
         timer = commands;
+    }
+
+    /** Reports the duration of each query and document write, in nanoseconds. */
+    public void reportLatencyTo(LongConsumer recorder) {
+        latencies = recorder;
     }
 
     /** Signs the cluster times sent to clients, and accepts only signed ones from them. */
@@ -502,6 +509,9 @@ public final class Dispatcher {
                     - operation.examined().idleNanos();
             operation.examined().finished(took);
             timer.finished(operation, namespace, fields, took);
+            if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
+                latencies.accept(took);
+            }
             if (!access.awaitsLogin(operation.client())) {
                 slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
             }

@@ -7,6 +7,7 @@ import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
@@ -99,6 +100,7 @@ public final class Member implements AutoCloseable {
     private final Object localLock = new Object();
     private final StoredConcerns concerns;
     private final StoredRules rules;
+    private final BackgroundScheduler background;
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
     private final ReentrantLock nooping = new ReentrantLock();
@@ -111,6 +113,7 @@ public final class Member implements AutoCloseable {
         this.folder = folder;
         this.engine = engine;
         this.mark = mark;
+        background = owner.map(Member::background).orElseGet(() -> new BackgroundScheduler(settings.clock()));
         clock = new HybridClock(settings.clock());
         disk = owner.map(member -> member.disk).orElseGet(() -> diskAdmission(settings, engine));
         spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, disk.monitor()::admitTemporary);
@@ -153,6 +156,7 @@ public final class Member implements AutoCloseable {
                 settings.clock(),
                 settings.ids(),
                 spill,
+                background,
                 set.format()::known,
                 false,
                 false);
@@ -335,6 +339,10 @@ public final class Member implements AutoCloseable {
         var _ = disk.monitor().status(); // Releases the ballast of an idle member too.
         maintenance.tick();
         Optional.ofNullable(local).ifPresent(Member::runMaintenance);
+    }
+
+    public BackgroundScheduler background() {
+        return background;
     }
 
     public DiskMaintenance maintenance() {

@@ -5,6 +5,7 @@ import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
@@ -166,6 +167,7 @@ public final class OfflineMember implements AutoCloseable {
                     Clock.SYSTEM,
                     ids,
                     SpillSpace.NONE,
+                    new BackgroundScheduler(Clock.SYSTEM),
                     () -> DataFormat.FIRST,
                     false,
                     false);

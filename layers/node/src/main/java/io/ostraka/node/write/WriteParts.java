@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
@@ -28,6 +29,7 @@ import java.util.function.IntSupplier;
  * @param clock for oplog rows
  * @param ids for new {@code _id}s and UUIDs
  * @param spill where index builds sort
+ * @param background paces bulk work
  * @param format the data format version that may be written
  * @param keepsTimestamps whether timestamps of zero are stored as they are
  * @param unseen whether change streams skip what is written
@@ -43,6 +45,7 @@ public record WriteParts(
         Clock clock,
         Ids ids,
         SpillSpace spill,
+        BackgroundScheduler background,
         IntSupplier format,
         boolean keepsTimestamps,
         boolean unseen) {
@@ -71,6 +74,7 @@ public record WriteParts(
                         clock,
                         ids,
                         spill,
+                        background,
                         format,
                         timestamps,
                         unseen)
@@ -90,6 +94,7 @@ public record WriteParts(
                 clock,
                 ids,
                 spill,
+                background,
                 format,
                 keepsTimestamps,
                 true);

@@ -81,14 +81,15 @@ public abstract class CopyFeed {
     }
 
     protected final CloneBatch cloneBatch(Optional<BsonBinary> after, CloneBatchSize size) {
-        boolean busy = parts.load().isBusy();
-        Collector batch = new Collector(
-                size.next(parts.limits().pageBytes(busy), parts.clock().nanos()));
+        long began = parts.clock().nanos();
+        boolean busy = parts.background().isYielding();
+        Collector batch = new Collector(size.next(parts.limits().pageBytes(busy), began));
+        boolean done;
         try (View view = parts.views().open()) {
-            boolean done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
-            return new CloneBatch(
-                    batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
+            done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
         }
+        parts.background().pace(began);
+        return new CloneBatch(batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
     }
 
     /**

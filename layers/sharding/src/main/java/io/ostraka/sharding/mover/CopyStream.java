@@ -158,16 +158,16 @@ public abstract class CopyStream {
         sessionsCopied = batch.done();
     }
 
-    /** Fetches a batch while the previous one is written, unless either shard is serving clients. */
+    /** Fetches a batch while the previous one is written, unless either shard is yielding to clients. */
     private void cloneDocuments() {
         CopyPosition position = position();
         CompletableFuture<CloneBatch> prefetched = null;
         try {
             while (!position.cloned() && !pause.isClosed()) {
-                long began = parts.clock().nanos();
                 CloneBatch batch = prefetched == null ? fetch(position) : fetching.await(prefetched);
+                long began = parts.clock().nanos();
                 CopyPosition next = position.advance(batch);
-                boolean busy = batch.busy() || parts.load().isBusy();
+                boolean busy = batch.busy() || parts.background().isYielding();
                 prefetched = busy || batch.done()
                         ? null
                         : CompletableFuture.supplyAsync(() -> fetch(next), Thread::startVirtualThread);
@@ -176,9 +176,7 @@ public abstract class CopyStream {
                 if (position().equals(next)) {
                     failures = 0;
                 }
-                if (busy) {
-                    parts.load().rest(began);
-                }
+                parts.background().pace(began);
             }
         } finally {
             flush();

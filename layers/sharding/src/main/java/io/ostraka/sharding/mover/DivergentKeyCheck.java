@@ -83,9 +83,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
                 }
                 after = records.id().number();
             }
-            if (parts.load().isBusy()) {
-                parts.load().rest(began);
-            }
+            parts.background().pace(began);
         }
     }
 

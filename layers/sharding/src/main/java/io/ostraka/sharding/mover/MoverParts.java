@@ -2,6 +2,7 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -9,7 +10,6 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
@@ -36,8 +36,7 @@ public record MoverParts(
         Clock clock,
         MoveLimits limits,
         Supplier<Operation> duty,
-        ShardCounters counters,
-        ClientLoad load) {
+        ShardCounters counters) {
 
     /**
      * An operation of the mover, with the time one command may take.
@@ -70,6 +69,10 @@ public record MoverParts(
     /** Asks the config servers. */
     public BsonDocument config(BsonDocument command) {
         return config.call(command, operation(command.getFirstKey()).deadline());
+    }
+
+    public BackgroundScheduler background() {
+        return writes.background();
     }
 
     public Views views() {

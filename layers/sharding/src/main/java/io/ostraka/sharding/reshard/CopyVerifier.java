@@ -159,9 +159,7 @@ final class CopyVerifier implements AutoCloseable {
             operation.checkAlive();
             long began = parts.clock().nanos();
             snapshot.step(visitor);
-            if (parts.load().isBusy()) {
-                parts.load().rest(began);
-            }
+            parts.background().pace(began, operation);
         }
     }
 

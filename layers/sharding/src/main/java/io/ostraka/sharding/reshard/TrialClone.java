@@ -96,6 +96,7 @@ final class TrialClone {
                     "admin",
                     RawDocument.of(new TrialBatchRequest(request.plan(), self, after).toBson()),
                     operation));
+            long fetched = parts.clock().nanos();
             if (!batch.documents().isEmpty()) {
                 var _ = writer.insertCloned(batch.documents(), RawDocument.EMPTY, operation);
                 firstNanos.accumulateAndGet(began, Math::min);
@@ -105,9 +106,7 @@ final class TrialClone {
                 return;
             }
             after = batch.after();
-            if (batch.busy() || parts.load().isBusy()) {
-                parts.load().rest(began);
-            }
+            parts.background().pace(fetched);
         }
     }
 }

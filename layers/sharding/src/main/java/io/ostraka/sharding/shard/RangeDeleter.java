@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -16,7 +17,6 @@ import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -61,7 +61,7 @@ public final class RangeDeleter implements AutoCloseable {
     private final Clock clock;
     private final Limits limits;
     private final ShardCounters counters;
-    private final ClientLoad load;
+    private final BackgroundScheduler background;
     private final Loop loop;
     private volatile LongSupplier batchDelayMillis = () -> 0;
     private volatile IntSupplier maxBatchSize = () -> 0;
@@ -78,12 +78,12 @@ public final class RangeDeleter implements AutoCloseable {
             Clock clock,
             Limits limits,
             ShardCounters counters,
-            ClientLoad load) {
+            BackgroundScheduler background) {
         this.views = views;
         this.orphans = orphans;
         this.atomicWrite = atomicWrite;
         this.counters = counters;
-        this.load = load;
+        this.background = background;
         this.clock = clock;
         loop = new Loop(clock);
         this.limits = limits;
@@ -183,7 +183,7 @@ public final class RangeDeleter implements AutoCloseable {
             Optional<byte[]> after = Optional.empty();
             boolean more = true;
             boolean skipped = false;
-            // Without clients, the next batch is read while one commits.
+            // Unless clients are slowed, the next batch is read while one commits.
             BooleanSupplier inFlight = () -> true;
             while (more && !loop.isClosed()) {
                 long began = clock.nanos();
@@ -195,14 +195,14 @@ public final class RangeDeleter implements AutoCloseable {
                 boolean partial = deletion.examined() < batch.ids.size();
                 after = partial ? Optional.of(batch.entries.get(deletion.examined() - 1)) : batch.last;
                 more = after.isPresent();
-                boolean rest = restful && !cleaning.hasQueuedThreads() && load.isBusy();
+                boolean paced = restful && !cleaning.hasQueuedThreads();
                 // A partial deletion holds the locks of the next batch.
-                if (rest || partial) {
+                if ((paced && background.isYielding()) || partial) {
                     skipped |= !inFlight.getAsBoolean();
                     inFlight = () -> true;
                 }
-                if (rest) {
-                    load.rest(began);
+                if (paced) {
+                    background.pace(began);
                 }
                 for (long waited = 0;
                         restful
@@ -340,7 +340,7 @@ public final class RangeDeleter implements AutoCloseable {
     /** Returns a number of documents that rarely exceeds the size of one deletion. */
     private int batchSize(Totals totals) {
         long mean = Math.max(1, totals.bytes() / Math.max(1, totals.documents()));
-        int own = load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
+        int own = background.isYielding() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
         int configured = maxBatchSize.getAsInt();
         return Math.clamp(OrphanDeleter.BATCH_BYTES / 2 / mean, 1, configured == 0 ? own : Math.min(own, configured));
     }

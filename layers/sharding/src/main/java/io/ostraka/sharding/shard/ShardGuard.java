@@ -25,7 +25,6 @@ import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import java.util.Map;
@@ -56,7 +55,6 @@ public final class ShardGuard implements PlacementGuard {
             Supplier<Optional<ShardIdentity>> identity,
             Splitter splitter,
             ShardCounters counters,
-            ClientLoad load,
             BooleanSupplier isPrimary,
             BooleanSupplier allMembersRecordDepartures,
             Consumer<Operation> requestNoop) {}
@@ -178,9 +176,6 @@ public final class ShardGuard implements PlacementGuard {
                         Optional.of(namespace.collection()),
                         parts().views().time());
             }
-        }
-        if (version.isPresent() || database.isPresent()) {
-            parts().load().request();
         }
     }
 

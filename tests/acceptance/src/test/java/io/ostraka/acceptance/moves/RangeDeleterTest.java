@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
@@ -20,7 +21,6 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -90,7 +90,7 @@ class RangeDeleterTest {
                         Clock.SYSTEM,
                         RangeDeleter.Limits.DEFAULT,
                         new ShardCounters(),
-                        new ClientLoad(Clock.SYSTEM))) {
+                        new BackgroundScheduler(Clock.SYSTEM))) {
             client.getDatabase("d")
                     .getCollection("things")
                     .insertMany(IntStream.rangeClosed(1, count)

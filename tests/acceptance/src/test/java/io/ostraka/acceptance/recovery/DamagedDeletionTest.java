@@ -9,6 +9,7 @@ import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -20,7 +21,6 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
 import io.ostraka.server.process.MemberProcess.Kind;
-import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class DamagedDeletionTest {
                     Clock.SYSTEM,
                     RangeDeleter.Limits.DEFAULT,
                     new ShardCounters(),
-                    new ClientLoad(Clock.SYSTEM))) {
+                    new BackgroundScheduler(Clock.SYSTEM))) {
                 for (Namespace namespace : List.of(DAMAGED, INTACT)) {
                     member.transact(
                             List.of(),

@@ -1,0 +1,100 @@
+package io.ostraka.core.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class BackgroundSchedulerTest {
+    private static final long MILLI = 1_000_000;
+
+    /** Finishes one client request in each millisecond that passes. */
+    private final class ClientClock implements Clock {
+        private long now;
+        private long pausedLatency;
+
+        void advance(long nanos, long latency) {
+            for (long end = now + nanos; now < end; now += MILLI) {
+                if (latency > 0) {
+                    scheduler.recordLatency(latency);
+                }
+            }
+        }
+
+        @Override
+        public long wallMillis() {
+            return now / MILLI;
+        }
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void pause(long nanos) {
+            advance(nanos, pausedLatency);
+        }
+    }
+
+    private final ClientClock clock = new ClientClock();
+    private final BackgroundScheduler scheduler = new BackgroundScheduler(clock);
+
+    /** Runs a task beside clients with these latencies, and returns the share of the time in which it worked. */
+    private double share(double pausedMillis, double workingMillis) {
+        clock.pausedLatency = (long) (pausedMillis * MILLI);
+        long start = clock.nanos();
+        for (int step = 0; step < 10_000; step++) {
+            long began = clock.nanos();
+            clock.advance(10 * MILLI, (long) (workingMillis * MILLI));
+            scheduler.pace(began);
+        }
+        return 100_000.0 * MILLI / (clock.nanos() - start);
+    }
+
+    @Test
+    void neverPausesWithoutClients() {
+        assertThat(share(0, 0)).isEqualTo(1);
+    }
+
+    @Test
+    void onlyProbesWhileClientsAreNotSlowed() {
+        assertThat(share(20, 22)).isGreaterThan(0.95);
+        assertThat(scheduler.isYielding()).isFalse();
+    }
+
+    @Test
+    void yieldsAsMuchAsTheSettingRequires() {
+        assertThat(share(1, 1.6)).isBetween(0.35, 0.55);
+        scheduler.allowSlowdown(100);
+        assertThat(share(1, 1.6)).isGreaterThan(0.9);
+    }
+
+    @Test
+    void isNeverStarvedAndRecoversWhenClientsLeave() {
+        assertThat(share(1, 100)).isBetween(0.18, 0.22);
+        assertThat(scheduler.isYielding()).isTrue();
+        assertThat(share(0, 0)).isGreaterThan(0.98);
+    }
+
+    @Test
+    void doesNotBlameBackgroundWorkForASlowerWorkload() {
+        assertThat(share(1, 1)).isGreaterThan(0.95);
+        assertThat(share(10, 10)).isGreaterThan(0.9);
+    }
+
+    @Test
+    void forgetsMeasurementsAfterAnIdlePeriod() {
+        assertThat(share(1, 100)).isLessThan(0.3);
+        clock.pause(60_000 * MILLI);
+        assertThat(scheduler.isYielding()).isFalse();
+    }
+}
