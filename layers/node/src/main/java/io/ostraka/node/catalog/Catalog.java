@@ -5,12 +5,10 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.placement.Namespace;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /** All collections of a member at one moment. Immutable. */
@@ -18,22 +16,26 @@ public final class Catalog {
     /** Where a replica set keeps its configuration; clients read it in {@code local}, and nowhere else. */
     public static final Namespace SET_CONFIG = new Namespace("admin", "system.replset");
 
-    public static final Catalog EMPTY = new Catalog(new EntryTree<>(), new EntryTree<>(), 0);
+    public static final Catalog EMPTY = new Catalog(new EntryTree<>(), new EntryTree<>(), CatalogLookups.EMPTY, 0, 0);
 
     private final EntryTree<Integer> byIdent;
     private final EntryTree<String> byName;
     private final int highestIdent;
-    private final Map<Integer, CollectionEntry> byIndex = new ConcurrentHashMap<>();
+    private final CatalogLookups lookups;
+    private final int size;
 
-    private Catalog(EntryTree<Integer> byIdent, EntryTree<String> byName, int highestIdent) {
+    private Catalog(
+            EntryTree<Integer> byIdent, EntryTree<String> byName, CatalogLookups lookups, int size, int highestIdent) {
         this.byIdent = byIdent;
         this.byName = byName;
+        this.lookups = lookups;
+        this.size = size;
         this.highestIdent = highestIdent;
     }
 
     /** @param highestIdent the greatest ident ever given, to dropped collections too */
     public static Catalog of(Collection<CollectionEntry> entries, int highestIdent) {
-        Catalog catalog = new Catalog(EMPTY.byIdent, EMPTY.byName, highestIdent);
+        Catalog catalog = new Catalog(EMPTY.byIdent, EMPTY.byName, EMPTY.lookups, 0, highestIdent);
         for (CollectionEntry entry : entries) {
             catalog = catalog.put(entry, highestIdent);
         }
@@ -52,7 +54,7 @@ public final class Catalog {
             case CatalogChange.SetOwnership(var ident, var ownership) ->
                 update(ident, entry -> entry.withOwnership(ownership));
             case CatalogChange.PutIndex(var ident, var index) ->
-                new Catalog(byIdent, byName, Math.max(highestIdent, index.ident()))
+                new Catalog(byIdent, byName, lookups, size, Math.max(highestIdent, index.ident()))
                         .update(ident, entry -> entry.withIndex(index));
             case CatalogChange.DropIndex(var ident, var index) -> update(ident, entry -> entry.withoutIndex(index));
             case CatalogChange.AddMultikey(var ident, var index, var fields, var scanned) ->
@@ -78,13 +80,19 @@ public final class Catalog {
         return new Catalog(
                 others.byIdent.with(entry.ident(), entry),
                 others.byName.with(entry.namespace().toString(), entry),
+                others.lookups.with(entry),
+                others.size + 1,
                 highest);
     }
 
     private Catalog without(int ident) {
         return byIdent(ident)
                 .map(entry -> new Catalog(
-                        byIdent.without(ident), byName.without(entry.namespace().toString()), highestIdent))
+                        byIdent.without(ident),
+                        byName.without(entry.namespace().toString()),
+                        lookups.without(entry),
+                        size - 1,
+                        highestIdent))
                 .orElse(this);
     }
 
@@ -102,19 +110,12 @@ public final class Catalog {
     }
 
     public Optional<CollectionEntry> find(UUID uuid) {
-        return byIdent.values().stream()
-                .filter(entry -> entry.uuid().equals(uuid))
-                .findFirst();
+        return lookups.byUuid(uuid);
     }
 
     /** Returns the collection that has the index with an ident. */
     public Optional<CollectionEntry> byIndex(int index) {
-        return Optional.ofNullable(byIndex.computeIfAbsent(
-                index,
-                _ -> byIdent.values().stream()
-                        .filter(entry -> entry.indexes().stream().anyMatch(each -> each.ident() == index))
-                        .findFirst()
-                        .orElse(null)));
+        return lookups.byIndex(index);
     }
 
     public Optional<CollectionEntry> byIdent(int ident) {
@@ -129,6 +130,26 @@ public final class Catalog {
     /** All collections, sorted by name. */
     public Collection<CollectionEntry> all() {
         return List.copyOf(byName.values());
+    }
+
+    /** Returns the collections with a trait, oldest first. */
+    public List<CollectionEntry> all(CollectionTrait trait) {
+        return lookups.byTrait(trait);
+    }
+
+    /** Returns the number of collections and views. */
+    public int size() {
+        return size;
+    }
+
+    /** Returns the entries that another version of the catalog lacks or has changed, in time proportional to the changes. */
+    public List<CollectionEntry> notIn(Catalog other) {
+        return byIdent.notIn(other.byIdent);
+    }
+
+    /** Whether an ident belongs to a collection or index. */
+    public boolean uses(int ident) {
+        return byIdent(ident).isPresent() || byIndex(ident).isPresent();
     }
 
     /** The collections of a database, sorted by name. */

@@ -4,6 +4,7 @@ import io.ostraka.core.check.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,26 @@ final class EntryTree<K extends Comparable<K>> {
 
     @Nullable
     CollectionEntry get(K key) {
+        Node<K> node = node(key);
+        return node == null ? null : node.entry();
+    }
+
+    private @Nullable Node<K> node(K key) {
         for (Node<K> node = root; node != null; ) {
             int order = key.compareTo(node.key());
+            if (order == 0) {
+                return node;
+            }
+            node = order < 0 ? node.left() : node.right();
+        }
+        return null;
+    }
+
+    /** Returns an entry for whose key {@code direction} is 0. It must be positive for lower keys and negative for higher ones. */
+    @Nullable
+    CollectionEntry search(ToIntFunction<K> direction) {
+        for (Node<K> node = root; node != null; ) {
+            int order = direction.applyAsInt(node.key());
             if (order == 0) {
                 return node.entry();
             }
@@ -47,10 +66,32 @@ final class EntryTree<K extends Comparable<K>> {
         return null;
     }
 
+    /** Returns the entries that another version lacks, without visiting the subtrees that both share. */
+    List<CollectionEntry> notIn(EntryTree<K> other) {
+        List<CollectionEntry> found = new ArrayList<>();
+        other.collectMissing(root, found);
+        return found;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void collectMissing(@Nullable Node<K> foreign, List<CollectionEntry> found) {
+        if (foreign == null) {
+            return;
+        }
+        Node<K> own = node(foreign.key());
+        if (own != foreign) {
+            collectMissing(foreign.left(), found);
+            if (own == null || own.entry() != foreign.entry()) {
+                found.add(foreign.entry());
+            }
+            collectMissing(foreign.right(), found);
+        }
+    }
+
     /** Adds an entry under a key that must be new. */
     EntryTree<K> with(K key, CollectionEntry entry) {
-        return new EntryTree<>(
-                insert(root, new Node<>(key, entry, new SplittableRandom(entry.ident()).nextInt(), null, null)));
+        int priority = new SplittableRandom(((long) entry.ident() << Integer.SIZE) + key.hashCode()).nextInt();
+        return new EntryTree<>(insert(root, new Node<>(key, entry, priority, null, null)));
     }
 
     private Node<K> insert(@Nullable Node<K> node, Node<K> leaf) {

@@ -13,6 +13,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.StoredFormat;
@@ -129,9 +130,8 @@ public final class MetadataSorter {
     }
 
     private List<CollectionEntry> series() {
-        return parts.views().catalog().all().stream()
-                .filter(entry -> entry.isTimeSeries()
-                        && entry.options().getDocument("timeseries").containsKey("metaField"))
+        return parts.views().catalog().all(CollectionTrait.TIME_SERIES).stream()
+                .filter(entry -> entry.options().getDocument("timeseries").containsKey("metaField"))
                 .toList();
     }
 

@@ -17,11 +17,9 @@ import io.ostraka.storage.Engine;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordWatch;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -52,12 +50,8 @@ public final class Views {
     /** Removes the usage counters of dropped collections and indexes. */
     public void pruneCounters() {
         Catalog catalog = catalog();
-        Set<Integer> live = new HashSet<>();
-        catalog.all().forEach(entry -> {
-            live.add(entry.ident());
-            entry.indexes().forEach(index -> live.add(index.ident()));
-        });
-        Predicate<Integer> dropped = ident -> ident > 0 && ident <= catalog.highestIdent() && !live.contains(ident);
+
+        Predicate<Integer> dropped = ident -> ident > 0 && ident <= catalog.highestIdent() && !catalog.uses(ident);
         learned.uses().removeIf(dropped);
         learned.scans().removeIf(dropped);
     }

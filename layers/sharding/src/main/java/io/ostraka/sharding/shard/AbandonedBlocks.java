@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
@@ -63,10 +64,7 @@ public final class AbandonedBlocks implements AutoCloseable {
     }
 
     private void look() {
-        List<CollectionEntry> blocked = views.catalog().all().stream()
-                .filter(entry -> entry.ownership().isPresent())
-                .filter(entry -> entry.ownership().get().isPrepared())
-                .toList();
+        List<CollectionEntry> blocked = views.catalog().all(CollectionTrait.PREPARED);
         Set<UUID> before = seen;
         seen = blocked.stream().map(CollectionEntry::uuid).collect(Collectors.toSet());
         for (CollectionEntry entry : blocked) {

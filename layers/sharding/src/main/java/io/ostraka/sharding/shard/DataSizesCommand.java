@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
@@ -32,23 +33,22 @@ public final class DataSizesCommand {
         List<String> withoutKeyIndex = new ArrayList<>();
         Map<String, List<String>> untrackedBuilds = new LinkedHashMap<>();
         try (View view = views.open()) {
-            for (CollectionEntry entry : view.catalog().all()) {
-                if (entry.ownership().isPresent()) {
-                    String name = entry.namespace().toString();
-                    bytes.put(name, view.totals(entry).ownedBytes());
-                    // A shard without chunks gets the indexes when it receives one.
-                    if (!entry.ownership().get().owned().isEmpty()
-                            && KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
-                        withoutKeyIndex.add(name);
-                    }
-                } else {
+            for (CollectionEntry entry : view.catalog().all(CollectionTrait.TRACKED)) {
+                String name = entry.namespace().toString();
+                bytes.put(name, view.totals(entry).ownedBytes());
+                // A shard without chunks gets the indexes when it receives one.
+                if (!entry.ownership().get().owned().isEmpty()
+                        && KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
+                    withoutKeyIndex.add(name);
+                }
+            }
+            for (CollectionEntry entry : view.catalog().all(CollectionTrait.BUILDING_INDEX)) {
+                if (entry.ownership().isEmpty()) {
                     List<String> building = entry.indexes().stream()
                             .filter(index -> !index.isReady())
                             .map(index -> index.name())
                             .toList();
-                    if (!building.isEmpty()) {
-                        untrackedBuilds.put(entry.namespace().toString(), building);
-                    }
+                    untrackedBuilds.put(entry.namespace().toString(), building);
                 }
             }
         }

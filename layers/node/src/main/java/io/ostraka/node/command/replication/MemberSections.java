@@ -2,7 +2,7 @@ package io.ostraka.node.command.replication;
 
 import io.ostraka.core.file.Volume;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.replication.raft.RaftGroup;
@@ -10,7 +10,6 @@ import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -77,15 +76,15 @@ public final class MemberSections {
 
     private static BsonDocument catalog(Catalog catalog) {
 
-        return new BsonDocument("collections", new BsonInt32(catalog.all().size()))
-                .append("capped", count(catalog, entry -> entry.capped().isPresent()))
-                .append("clustered", count(catalog, CollectionEntry::isClustered))
-                .append("timeseries", count(catalog, CollectionEntry::isTimeSeries))
-                .append("views", count(catalog, CollectionEntry::isView));
+        return new BsonDocument("collections", new BsonInt32(catalog.size()))
+                .append("capped", count(catalog, CollectionTrait.CAPPED))
+                .append("clustered", count(catalog, CollectionTrait.CLUSTERED))
+                .append("timeseries", count(catalog, CollectionTrait.TIME_SERIES))
+                .append("views", count(catalog, CollectionTrait.VIEW));
     }
 
-    private static BsonInt32 count(Catalog catalog, Predicate<CollectionEntry> test) {
-        return new BsonInt32((int) catalog.all().stream().filter(test).count());
+    private static BsonInt32 count(Catalog catalog, CollectionTrait trait) {
+        return new BsonInt32(catalog.all(trait).size());
     }
 
     private static BsonDocument rocksdb(Member member) {
