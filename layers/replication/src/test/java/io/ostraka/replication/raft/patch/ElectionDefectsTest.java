@@ -113,7 +113,10 @@ class ElectionDefectsTest extends RatisDefects {
                 LockSupport.park(); // The end of its round interrupts the request.
             }
         };
-        follow(voter(self), voter(B));
+        ratis.open(voter(self), voter(B));
+        ratis.awaitThreadIn(
+                "FollowerState", "TimeDuration.sleep"); // After the append, it would choose the short timeout.
+        ratis.follow(List.of(voter(self), voter(B)), List.of());
         ratis.setTimeouts(600_000, 600_000);
         assertThat(ratis.vote(B, 2, 0).getServerReply().getSuccess())
                 .as("ends the first election")
@@ -134,7 +137,8 @@ class ElectionDefectsTest extends RatisDefects {
                 () -> {
                     RaftServer.Division division = ratis.division;
                     synchronized (division) { // The timer expires just after the append has taken this lock.
-                        await(() -> timer.getState() == Thread.State.BLOCKED);
+                        await(() -> timer.getState() == Thread.State.BLOCKED
+                                && timer.getStackTrace()[0].getClassName().endsWith("FollowerState"));
                         return ratis.server.appendEntries(promotion);
                     }
                 },
@@ -152,15 +156,12 @@ class ElectionDefectsTest extends RatisDefects {
     /** {@code RaftRequestHandler.logOrder} */
     @Test
     void aMemberAcknowledgesAnEntryAfterVotingForACandidateWithoutIt() throws IOException {
-        CompletableFuture<Boolean> requested = new CompletableFuture<>();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        ratis.beforeVote = _ -> {
-            requested.complete(true);
-            released.join();
-        };
+        ratis.beforeVote = _ -> released.join();
         follow(voter(self), voter(B), voter(C));
         ratis.startElection();
-        requested.join();
+        // Before its poll for votes, the election would notice the append and end at once.
+        ratis.awaitThreadIn("LeaderElection", "LeaderElection$Executor.poll");
         // Ratis accepts the append, and stores its entry only when its own election has ended.
         var append = ratis.append(2, LogProtoUtils.toLogEntryProto(0, 2, 1)).build();
         var appended = inBackground(() -> ratis.server.appendEntries(append), _ -> {});

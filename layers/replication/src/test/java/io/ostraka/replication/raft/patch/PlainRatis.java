@@ -218,6 +218,13 @@ public final class PlainRatis implements RaftServerRpc {
                 .toList();
     }
 
+    /** Waits until one of the {@link #threads} is inside a method, given as {@code Class.method}. */
+    void awaitThreadIn(String text, String method) {
+        await(() -> threads(text).stream()
+                .flatMap(thread -> Stream.of(thread.getStackTrace()))
+                .anyMatch(frame -> (frame.getClassName() + "." + frame.getMethodName()).endsWith(method)));
+    }
+
     static boolean waitsIn(Thread thread, String method) {
         return thread.getState() == Thread.State.WAITING
                 && Stream.of(thread.getStackTrace())
