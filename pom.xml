@@ -48,7 +48,7 @@
     <!-- Held modules: each of these appears in one module's pom and nowhere else. -->
     <bson.version>5.14.0</bson.version>
     <driver.version>5.14.0</driver.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
     <big-math.version>2.3.2</big-math.version>
     <icu.version>79.1</icu.version>

@@ -20,19 +20,18 @@ final class CompactionGuard {
     private final long maxOutputBytes;
     private final AtomicLong incomingBytes = new AtomicLong();
     private volatile long outputBytes;
+    private volatile long excessBytes;
     private volatile boolean active;
     private boolean paused;
 
-    /** Decides from the files alone, because RocksDB starts to compact as it opens. */
+    /** Assumes that any file may be in level 0 until the first {@link #check}, because RocksDB compacts as it opens. */
     CompactionGuard(Path directory, StorageLimits limits) throws IOException {
         // RocksDB keeps a quarter of its threads for flushes.
         int threads = Math.max(1, limits.backgroundJobs() - Math.max(1, limits.backgroundJobs() / 4));
         maxOutputBytes = threads * StoreHandles.MAX_COMPACTION_BYTES;
-        outputBytes = Math.min(
-                maxOutputBytes,
-                Directories.list(directory, ".*\\.sst").stream()
-                        .mapToLong(file -> file.toFile().length())
-                        .sum());
+        outputBytes = Directories.list(directory, ".*\\.sst").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
         paused = Volume.freeBytes(directory) < outputBytes + MARGIN_BYTES;
         active = !paused;
     }
@@ -48,9 +47,15 @@ final class CompactionGuard {
 
     /** Pauses or resumes compaction, given the free space that flushes and manual compactions do not need. */
     synchronized void check(StoreHandles store, LongSupplier spareBytes) throws RocksDBException {
+        // RocksDB's limit for one compaction does not apply to level 0, whose files overlap.
+        long excess = 0;
+        for (Family family : Family.values()) {
+            excess += Math.max(0, LevelSize.level0CompactionBytes(store, family) - StoreHandles.MAX_COMPACTION_BYTES);
+        }
+        excessBytes = excess;
         // The families are flushed together, so they become due together, and a checkpoint can keep all their inputs.
-        outputBytes =
-                Math.min(maxOutputBytes, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
+        outputBytes = Math.min(
+                maxOutputBytes + excess, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
         boolean pause = spareBytes.getAsLong() - incomingBytes.getAndSet(0) < outputBytes + MARGIN_BYTES;
         if (pause != paused) {
             for (ColumnFamilyHandle family : store.handles().values()) {
@@ -64,6 +69,11 @@ final class CompactionGuard {
             paused = pause;
         }
         active = !pause || (active && store.database().getLongProperty("rocksdb.num-running-compactions") > 0);
+    }
+
+    /** Returns by how much the compactions from level 0 can exceed the usual limit. */
+    long excessBytes() {
+        return excessBytes;
     }
 
     /** Returns the disk space that automatic compactions may still take. */

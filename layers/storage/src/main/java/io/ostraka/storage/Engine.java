@@ -11,6 +11,7 @@ import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -482,6 +483,11 @@ public final class Engine implements AutoCloseable {
         } finally {
             use.readLock().unlock();
         }
+    }
+
+    /** Returns RocksDB's cache, stall and compaction statistics by their names in {@code serverStatus}. */
+    public Map<String, Long> statistics() {
+        return withStore("read the statistics", store -> store.statistics().read(store));
     }
 
     /** Returns a numeric RocksDB property, summed over the column families. */

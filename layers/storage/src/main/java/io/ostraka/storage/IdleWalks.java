@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the first was kept. Safe for many threads.
  */
 final class IdleWalks {
-    private static final int MOST = 64;
+    private static final int MOST = Math.max(64, 8 * Runtime.getRuntime().availableProcessors());
     /** Of a memtable: what idle walks hold is then the present memtable and at most the one before. */
     private static final int PARTS = 4;
 

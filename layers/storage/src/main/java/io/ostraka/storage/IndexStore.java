@@ -11,6 +11,9 @@ import java.util.Arrays;
  * @param ident the index's number, never used twice
  */
 public record IndexStore(int ident) {
+    /** The length of the key prefix in the Bloom filter: the ident and as much as an ObjectId takes. */
+    static final int FILTERED_BYTES = 17;
+
     private static final int BEFORE = 4;
     private static final int AFTER = RecordId.NUMBER_SIZE;
 

@@ -7,10 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 
 /**
  * The database as it was at one moment. Safe for many threads. The engine's close closes it, and whoever uses it
@@ -22,8 +20,7 @@ public final class ReadView implements AutoCloseable {
 
     private final Engine engine;
     private final RocksDB database;
-    private final Snapshot snapshot;
-    private final ReadOptions options;
+    private final SharedSnapshots.Shared shared;
 
     /** From the lowest to the highest. */
     private final List<Layer> layers;
@@ -43,9 +40,8 @@ public final class ReadView implements AutoCloseable {
         this.database = handles.database();
         layers = List.of();
         base = this;
-        snapshot = database.getSnapshot();
-        sequence = snapshot.getSequenceNumber();
-        options = new ReadOptions().setSnapshot(snapshot);
+        shared = handles.snapshots().acquire();
+        sequence = shared.sequence;
     }
 
     private ReadView(ReadView base, List<Layer> layers) {
@@ -54,9 +50,8 @@ public final class ReadView implements AutoCloseable {
         this.handles = base.handles;
         this.layers = layers;
         this.base = base;
-        snapshot = base.snapshot;
+        shared = base.shared;
         sequence = base.sequence;
-        options = base.options;
     }
 
     /** Adds a layer. The result lives as long as this view, and closing it does nothing. */
@@ -148,7 +143,7 @@ public final class ReadView implements AutoCloseable {
     private synchronized int read(Family family, byte[] key, byte[] buffer) {
         check();
         try {
-            return database.get(engine.handle(family), options, key, buffer);
+            return database.get(engine.handle(family), shared.options, key, buffer);
         } catch (RocksDBException e) {
             throw engine.readFailed("A storage read failed", e);
         }
@@ -166,7 +161,7 @@ public final class ReadView implements AutoCloseable {
 
     private synchronized SnapshotRows walk(Family family, byte[] from, byte[] to, boolean sequential) {
         check();
-        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot, sequential);
+        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, shared.snapshot, sequential);
         SnapshotRows rows = new SnapshotRows(this, family, from, to, opener);
         open.put(rows, ONCE);
         return rows;
@@ -195,7 +190,7 @@ public final class ReadView implements AutoCloseable {
                 ? idle
                 : Walk.again(database, engine.handle(place.family()), Keys.ofInt(place.number() + 1));
         try {
-            walk.moveTo(snapshot, sequence);
+            walk.moveTo(shared.snapshot, sequence);
         } catch (StorageFailure failed) {
             walk.close();
             throw failed;
@@ -246,8 +241,7 @@ public final class ReadView implements AutoCloseable {
             }
             closed = true;
             open.keySet().forEach(Rows::close);
-            options.close();
-            database.releaseSnapshot(snapshot);
+            shared.release();
         }
         engine.closed(this);
     }

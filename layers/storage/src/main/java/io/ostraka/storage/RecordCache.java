@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class RecordCache {
-    static final int RINGS = 16;
+
     private static final int KEY_BYTES = Integer.BYTES + RecordId.NUMBER_SIZE;
     /** This many consecutive records share a ring, which keeps scans sequential in memory. */
     private static final int RUN = 256;
@@ -33,6 +33,7 @@ final class RecordCache {
     /** By hash of the block: the sequence number from which no record of such a block has changed. */
     private final AtomicLongArray lastBlockWrites = new AtomicLongArray(BLOCK_STRIPES);
 
+    /** The number of rings must be a power of two. */
     RecordCache(RecordRing[] rings, int store, long capacity) {
         this.rings = rings;
         this.store = (long) store << Integer.SIZE;
@@ -120,11 +121,11 @@ final class RecordCache {
     }
 
     private RecordRing ring(long number) {
-        return rings[(int) (number / RUN % RINGS)];
+        return rings[(int) (number / RUN) & (rings.length - 1)];
     }
 
-    private static long inRing(long number) {
-        return number / (RUN * RINGS) * RUN + number % RUN;
+    private long inRing(long number) {
+        return ((number / RUN) >> Integer.numberOfTrailingZeros(rings.length)) * RUN + number % RUN;
     }
 
     private static int stripe(int ident, long number) {

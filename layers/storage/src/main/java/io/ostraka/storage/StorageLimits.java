@@ -1,6 +1,9 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Bounds of what all engines of one process use together.
@@ -12,6 +15,7 @@ import io.ostraka.core.check.Check;
  * @param backgroundJobs flushes and compactions at a time
  * @param diskReserveBytes free disk space below which writes are refused
  * @param verifyBytes largest store whose table files are verified at startup; 0 disables verification
+ * @param overrides the RocksDB options that the operator has set
  */
 public record StorageLimits(
         long blockCacheBytes,
@@ -20,25 +24,68 @@ public record StorageLimits(
         long journalBytes,
         int backgroundJobs,
         long diskReserveBytes,
-        long verifyBytes) {
+        long verifyBytes,
+        Map<RocksOption, Long> overrides) {
     public static final StorageLimits DEFAULT =
             new StorageLimits(256L << 20, 128L << 20, 32L << 20, 128L << 20, 2, 256L << 20);
 
     /** Returns limits for a cache size and this machine's processors. */
     public static StorageLimits forCache(long bytes) {
-        long writeBuffers = Math.min(bytes / 2, Math.clamp(bytes / 8, 128L << 20, 1L << 30));
-        return new StorageLimits(
-                bytes,
-                writeBuffers,
-                writeBuffers / 4,
-                Math.max(DEFAULT.journalBytes, writeBuffers),
-                Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 8),
-                DEFAULT.diskReserveBytes);
+        return forCache(bytes, "");
     }
 
-    /** Returns the record cache's share. Blocks get less because the operating system caches their files too. */
+    /** Also applies the {@code rocksdbOptions} parameter. Throws BadValue if it is invalid. */
+    public static StorageLimits forCache(long bytes, String options) {
+        return forHost(bytes, Runtime.getRuntime().availableProcessors(), options);
+    }
+
+    static StorageLimits forHost(long bytes, int processors, String options) {
+        Map<RocksOption, Long> given = RocksOption.parse(options);
+        long writeBuffers = atMost(given, RocksOption.DB_WRITE_BUFFER_SIZE, bytes / 2)
+                .orElse(Math.min(bytes / 2, Math.clamp(bytes / 8, 128L << 20, 4L << 30)));
+        StorageLimits limits = new StorageLimits(
+                bytes,
+                writeBuffers,
+                atMost(given, RocksOption.WRITE_BUFFER_SIZE, writeBuffers).orElse(writeBuffers / 4),
+                Math.max(DEFAULT.journalBytes, writeBuffers),
+                given.getOrDefault(RocksOption.MAX_BACKGROUND_JOBS, Math.clamp(processors / 2, 2L, 24L))
+                        .intValue(),
+                DEFAULT.diskReserveBytes,
+                DEFAULT.verifyBytes,
+                given);
+        var _ = atMost(given, RocksOption.BLOCK_CACHE, limits.readCacheBytes());
+        return limits;
+    }
+
+    private static Optional<Long> atMost(Map<RocksOption, Long> given, RocksOption option, long max) {
+        if (given.getOrDefault(option, 0L) > max) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "%s in rocksdbOptions can be at most %d with this cache size and db_write_buffer_size.",
+                    option.label(), max);
+        }
+        return Optional.ofNullable(given.get(option));
+    }
+
+    /** Returns the value in effect. A rate limit of 0 means none. */
+    public long option(RocksOption option) {
+        long standard = switch (option) {
+            case BLOCK_CACHE -> readCacheBytes() / 2;
+            case BLOCK_SIZE -> 8 << 10;
+            case BYTES_PER_SYNC -> 1 << 20;
+            case COMPACTION_READAHEAD_SIZE -> 2 << 20;
+            case DB_WRITE_BUFFER_SIZE -> writeBufferBytes;
+            case MAX_BACKGROUND_JOBS -> backgroundJobs;
+            case MAX_BYTES_FOR_LEVEL_BASE -> Math.max(256L << 20, 8 * memtableBytes);
+            case MAX_SUBCOMPACTIONS -> Math.max(1, backgroundJobs / 3);
+            case RATE_LIMITER_BYTES_PER_SEC -> 0;
+            case TARGET_FILE_SIZE_BASE -> Math.clamp(memtableBytes / 2, 64L << 20, 256L << 20);
+            case WRITE_BUFFER_SIZE -> memtableBytes;
+        };
+        return overrides.getOrDefault(option, standard);
+    }
+
     long recordCacheBytes() {
-        return readCacheBytes() / 8 * 7;
+        return readCacheBytes() - option(RocksOption.BLOCK_CACHE);
     }
 
     /** Returns the capacity of RocksDB's cache, to which the write buffers are charged. */
@@ -53,7 +100,14 @@ public record StorageLimits(
 
     public StorageLimits withDiskReserve(long bytes) {
         return new StorageLimits(
-                blockCacheBytes, writeBufferBytes, memtableBytes, journalBytes, backgroundJobs, bytes, verifyBytes);
+                blockCacheBytes,
+                writeBufferBytes,
+                memtableBytes,
+                journalBytes,
+                backgroundJobs,
+                bytes,
+                verifyBytes,
+                overrides);
     }
 
     public StorageLimits withVerification(long bytes) {
@@ -64,7 +118,8 @@ public record StorageLimits(
                 journalBytes,
                 backgroundJobs,
                 diskReserveBytes,
-                bytes);
+                bytes,
+                overrides);
     }
 
     /** Creates limits that verify stores of up to 1 GB at startup. */
@@ -82,10 +137,12 @@ public record StorageLimits(
                 journalBytes,
                 backgroundJobs,
                 diskReserveBytes,
-                1L << 30);
+                1L << 30,
+                Map.of());
     }
 
     public StorageLimits {
+        overrides = Map.copyOf(overrides);
         Check.that(blockCacheBytes >= 8 << 20, "the block cache holds at least eight megabytes");
         Check.that(writeBufferBytes <= blockCacheBytes, "write buffers are charged to the block cache and fit in it");
         Check.that(memtableBytes <= writeBufferBytes, "one memtable fits in the write buffers");

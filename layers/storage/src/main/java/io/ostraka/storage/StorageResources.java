@@ -5,11 +5,14 @@ import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.files.NativeLibrary;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.LRUCache;
+import org.rocksdb.Cache;
+import org.rocksdb.HyperClockCache;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -17,17 +20,16 @@ import org.rocksdb.WriteBufferManager;
  * passed to every {@link Engine}, closed after the last of them. Safe for many threads.
  */
 public final class StorageResources implements AutoCloseable {
-    /** The part of the block cache that a scan cannot evict: index, filter and repeatedly read blocks. */
-    private static final double PROTECTED_SHARE = 0.8;
 
     private final StorageLimits limits;
     private final int maxOpenFiles;
     private final long ballastBytes;
-    private final LRUCache cache;
+    private final Cache cache;
+    private final Optional<RateLimiter> rateLimiter;
     private final ValueReader values = new ValueReader();
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
-    private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
+    private final RecordRing[] rings;
     private final AtomicInteger stores = new AtomicInteger();
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
@@ -36,9 +38,15 @@ public final class StorageResources implements AutoCloseable {
         this.ballastBytes = ballastBytes;
         this.limits = limits;
         maxOpenFiles = openFilesPerStore(members);
-        // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
-        int partitionBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(processors), 2, 6);
-        cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
+        // RocksDB chooses the size of the hash table and the number of partitions.
+        cache = new HyperClockCache(limits.rocksCacheBytes(), 0, -1, false);
+        rateLimiter = Optional.of(limits.option(RocksOption.RATE_LIMITER_BYTES_PER_SEC))
+                .filter(rate -> rate > 0)
+                .map(RateLimiter::new);
+        // Each ring has a lock, and is given at least 4 MB.
+        rings = new RecordRing
+                [Integer.highestOneBit(
+                        Math.clamp(Math.min(4L * processors, limits.recordCacheBytes() >> 22), 16, 512))];
         long indexBytes =
                 Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
         Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));
@@ -102,7 +110,11 @@ public final class StorageResources implements AutoCloseable {
         return values;
     }
 
-    LRUCache cache() {
+    Optional<RateLimiter> rateLimiter() {
+        return rateLimiter;
+    }
+
+    Cache cache() {
         return cache;
     }
 
@@ -125,6 +137,7 @@ public final class StorageResources implements AutoCloseable {
     public void close() {
         Arrays.stream(rings).forEach(RecordRing::close);
         filter.close();
+        rateLimiter.ifPresent(RateLimiter::close);
         writeBuffers.close();
         cache.close();
     }

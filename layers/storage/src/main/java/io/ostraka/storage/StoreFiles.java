@@ -284,7 +284,10 @@ public final class StoreFiles {
         return new DiskMonitor.Usage(
                 freeBytes(),
                 unflushedBytes(),
-                Math.min(largestFamilyBytes, engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES));
+                Math.min(
+                        largestFamilyBytes,
+                        engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES
+                                + engine.compactionGuard().excessBytes()));
     }
 
     void measureTables(StoreHandles store) throws RocksDBException {

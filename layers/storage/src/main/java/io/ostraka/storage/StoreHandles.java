@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.file.Volume;
 import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,20 +10,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
-import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -37,7 +31,9 @@ record StoreHandles(
         Map<Family, EmptyRanges> emptyRanges,
         IndexCompaction indexCompaction,
         CompactionGuard compactionGuard,
-        BatchEncoder encoder) {
+        BatchEncoder encoder,
+        SharedSnapshots snapshots,
+        StoreStatistics statistics) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
 
@@ -56,6 +52,7 @@ record StoreHandles(
             indexCompaction.wrote(batch.writes(Family.INDEX).size());
             return database.getLatestSequenceNumber();
         } finally {
+            snapshots.invalidate();
             if (!written) {
                 cache.disable();
             }
@@ -75,6 +72,7 @@ record StoreHandles(
     }
 
     void close() throws RocksDBException {
+        snapshots.invalidate();
         allHandles.forEach(ColumnFamilyHandle::close);
         try {
             database.closeE();
@@ -86,12 +84,16 @@ record StoreHandles(
     static StoreHandles open(Path folder, StorageResources resources) {
         StorageLimits limits = resources.limits();
         List<AutoCloseable> options = new ArrayList<>();
-        DBOptions databaseOptions = databaseOptions(resources, limits);
+        StoreStatistics statistics = new StoreStatistics();
+        options.add(statistics);
+        DBOptions databaseOptions = StoreOptions.database(resources, statistics.handle());
         options.add(databaseOptions);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
 
         for (Family family : Family.values()) {
-            families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(family, resources, options)));
+            ColumnFamilyOptions own = StoreOptions.family(family, resources);
+            options.add(own);
+            families.add(new ColumnFamilyDescriptor(family.label(), own));
         }
         List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
@@ -113,7 +115,7 @@ record StoreHandles(
                 throw e;
             }
 
-            return new StoreHandles(
+            StoreHandles opened = new StoreHandles(
                     store,
                     handles,
                     all,
@@ -122,83 +124,19 @@ record StoreHandles(
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
                     new IndexCompaction(),
                     guard,
-                    new BatchEncoder());
+                    new BatchEncoder(),
+                    new SharedSnapshots(store),
+                    statistics);
+            if (guard.isPaused()) {
+                // Replaying a long log must not wait for the periodic check.
+                guard.check(opened, () -> Volume.freeBytes(folder));
+            }
+            return opened;
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure(
                     "the database in " + folder + " cannot be opened", StoreIntegrity.nameDamagedTable(folder, e));
         }
-    }
-
-    private static DBOptions databaseOptions(StorageResources resources, StorageLimits limits) {
-        return new DBOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
-                .setAtomicFlush(true)
-                // A compaction would claim about 70 MB for each output file, however little it writes.
-                .setAllowFAllocate(false)
-                .setAllowConcurrentMemtableWrite(false)
-                .setWriteBufferManager(resources.writeBuffers())
-                .setMaxBackgroundJobs(limits.backgroundJobs())
-                .setMaxTotalWalSize(limits.journalBytes())
-                .setMaxOpenFiles(resources.maxOpenFiles())
-                // Each partition rounds its capacity up, so a small cache must have few.
-                .setTableCacheNumshardbits(resources.maxOpenFiles() < 256 ? 1 : 6)
-                // The disk starts writing a large batch while the rest of it is still being checksummed.
-                .setWalBytesPerSync(256 << 10)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setKeepLogFileNum(2)
-                .setStatsDumpPeriodSec(0)
-                .setStatsPersistPeriodSec(0);
-    }
-
-    private static ColumnFamilyOptions familyOptions(
-            Family family, StorageResources resources, List<AutoCloseable> options) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setFormatVersion(TABLE_FORMAT)
-                .setBlockCache(resources.cache())
-                .setCacheIndexAndFilterBlocks(true)
-                .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                // A large store's indexes and filters exceed the cache, so a read must load only a part of them.
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
-                .setPinTopLevelIndexAndFilter(true)
-                .setBlockSize(family == Family.OPLOG ? 32 << 10 : 8 << 10);
-        // Indexes and the oplog are read by seeks, which do not use a filter.
-        if (family == Family.RECORDS || family == Family.META) {
-            table.setFilterPolicy(resources.filter());
-        }
-        try (ColumnFamilyOptions parsed = parsedOptions();
-                DBOptions defaults = new DBOptions();
-                Options base = new Options(defaults, parsed);
-                var deletions =
-                        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0)) {
-            base.setTablePropertiesCollectorFactory(List.of(deletions));
-            ColumnFamilyOptions result = new ColumnFamilyOptions(base)
-                    .setTableFormatConfig(table)
-                    .setWriteBufferSize(resources.limits().memtableBytes())
-                    .setMaxWriteBufferNumber(3)
-                    .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
-                    // Each index seek visits every level 0 file, while record reads have a cache and a filter.
-                    .setLevel0FileNumCompactionTrigger(
-                            family == Family.INDEX || family == Family.META ? IndexCompaction.LEVEL_0_FILES : 12)
-                    .setLevel0SlowdownWritesTrigger(2 * IndexCompaction.BULK_LEVEL_0_FILES)
-                    .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                    .setLevelCompactionDynamicLevelBytes(true);
-            options.add(result);
-            return result;
-        }
-    }
-
-    /** Returns the options that RocksDB's Java API accepts only as text. */
-    private static ColumnFamilyOptions parsedOptions() {
-        // By default RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers. Snapshots are
-        // short, so that frees little, and an incremental backup would copy the file again.
-        Properties text = new Properties();
-        text.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
-        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 
     private static void closeAll(List<AutoCloseable> options) {

@@ -39,7 +39,8 @@ final class Walk implements AutoCloseable {
             boolean sequential) {
         this.upper = upper;
         this.bound = bound;
-        options = new ReadOptions().setIterateUpperBound(upper);
+        // A seek uses the Bloom filter if all keys up to the bound share the filtered prefix.
+        options = new ReadOptions().setIterateUpperBound(upper).setAutoPrefixMode(bound.isPresent());
         if (at != null) {
             options.setSnapshot(at);
         }

@@ -3,6 +3,7 @@ package io.ostraka.server.cli;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.console.HttpEndpoint;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -243,7 +244,7 @@ final class ServerCommand {
                 throw new StartRefused("The data directory " + settings.dbpath()
                         + " does not exist. Create it, or specify another with --dbpath.");
             }
-            resources = StorageResources.openWithBallast(StorageLimits.forCache(settings.cacheBytes())
+            resources = StorageResources.openWithBallast(limits(settings)
                     .withVerification(
                             number(settings, "startupVerificationMegabytes", StorageLimits.DEFAULT.verifyBytes() >> 20)
                                     << 20)
@@ -271,17 +272,29 @@ final class ServerCommand {
             return number(settings, "orphanCleanupDelaySecs", usual) * 1_000;
         }
 
-        private static long number(ServerSettings settings, String name, long otherwise) {
-            for (String parameter : settings.parameters()) {
-                if (parameter.startsWith(name + "=")) {
-                    String value = parameter.substring(name.length() + 1);
-                    if (!value.matches("\\d{1,12}")) {
-                        throw new StartRefused("--setParameter " + name + " takes an integer, not '" + value + "'.");
-                    }
-                    return Long.parseLong(value);
-                }
+        private static StorageLimits limits(ServerSettings settings) {
+            try {
+                return StorageLimits.forCache(
+                        settings.cacheBytes(),
+                        parameter(settings, "rocksdbOptions").orElse(""));
+            } catch (CommandException e) {
+                throw new StartRefused(e.getMessage());
             }
-            return otherwise;
+        }
+
+        private static Optional<String> parameter(ServerSettings settings, String name) {
+            return settings.parameters().stream()
+                    .filter(parameter -> parameter.startsWith(name + "="))
+                    .map(parameter -> parameter.substring(name.length() + 1))
+                    .findFirst();
+        }
+
+        private static long number(ServerSettings settings, String name, long otherwise) {
+            String value = parameter(settings, name).orElse(Long.toString(otherwise));
+            if (!value.matches("\\d{1,12}")) {
+                throw new StartRefused("--setParameter " + name + " takes an integer, not '" + value + "'.");
+            }
+            return Long.parseLong(value);
         }
 
         @Override

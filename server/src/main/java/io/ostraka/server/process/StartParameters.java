@@ -25,6 +25,7 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
             "localLogicalSessionTimeoutMinutes",
             "enableTestCommands",
             "orphanCleanupDelaySecs",
+            "rocksdbOptions",
             "startupVerificationMegabytes");
 
     public StartParameters {

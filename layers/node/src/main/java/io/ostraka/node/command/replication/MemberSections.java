@@ -8,6 +8,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
+import io.ostraka.storage.RocksOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -90,7 +91,7 @@ public final class MemberSections {
     private static BsonDocument rocksdb(Member member) {
         Engine engine = member.engine();
         Volume disk = member.disk();
-        return new BsonDocument(
+        BsonDocument section = new BsonDocument(
                         "blockCacheBytes",
                         new BsonInt64(member.settings().resources().cacheUsedBytes()))
                 .append("memtableBytes", new BsonInt64(engine.property("cur-size-all-mem-tables")))
@@ -111,5 +112,11 @@ public final class MemberSections {
                 .append("openViews", new BsonInt32(member.engine().openViews()))
                 .append("retainedSnapshots", new BsonInt32(member.transactions().openCount()))
                 .append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
+        engine.statistics().forEach((name, value) -> section.append(name, new BsonInt64(value)));
+        BsonDocument options = new BsonDocument();
+        for (RocksOption option : RocksOption.values()) {
+            options.append(option.label(), new BsonInt64(engine.limits().option(option)));
+        }
+        return section.append("options", options);
     }
 }

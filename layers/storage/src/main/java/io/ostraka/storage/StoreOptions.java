@@ -1,0 +1,106 @@
+package io.ostraka.storage;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Options;
+import org.rocksdb.Statistics;
+import org.rocksdb.TablePropertiesCollectorFactory;
+
+/** Builds the options that a store is opened with; see decision 71. The caller closes them. */
+@NullMarked
+final class StoreOptions {
+    /** Every checkpoint copies the manifest. RocksDB raises this limit in proportion to the number of files. */
+    private static final long MANIFEST_BYTES = 4 << 20;
+
+    private StoreOptions() {}
+
+    static DBOptions database(StorageResources resources, Statistics statistics) {
+        StorageLimits limits = resources.limits();
+        // Otherwise every index iterator would have to opt out of the prefix filter, or miss keys.
+        Properties text = new Properties();
+        text.setProperty("prefix_seek_opt_in_only", "true");
+        DBOptions options = Objects.requireNonNull(DBOptions.getDBOptionsFromProps(text));
+        resources.rateLimiter().ifPresent(options::setRateLimiter);
+        return options.setStatistics(statistics)
+                .setCreateIfMissing(true)
+                .setCreateMissingColumnFamilies(true)
+                .setAtomicFlush(true)
+                // A compaction would claim about 70 MB for each output file, however little it writes.
+                .setAllowFAllocate(false)
+                .setAllowConcurrentMemtableWrite(false)
+                .setWriteBufferManager(resources.writeBuffers())
+                .setMaxBackgroundJobs(limits.backgroundJobs())
+                .setMaxSubcompactions((int) limits.option(RocksOption.MAX_SUBCOMPACTIONS))
+                .setCompactionReadaheadSize(limits.option(RocksOption.COMPACTION_READAHEAD_SIZE))
+                .setBytesPerSync(limits.option(RocksOption.BYTES_PER_SYNC))
+                .setMaxManifestFileSize(MANIFEST_BYTES)
+                .setMaxTotalWalSize(limits.journalBytes())
+                .setMaxOpenFiles(resources.maxOpenFiles())
+                // Each partition rounds its capacity up, so a small cache must have few.
+                .setTableCacheNumshardbits(resources.maxOpenFiles() < 256 ? 1 : 6)
+                // The disk starts writing a large batch while the rest of it is still being checksummed.
+                .setWalBytesPerSync(256 << 10)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setKeepLogFileNum(2)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0);
+    }
+
+    static ColumnFamilyOptions family(Family family, StorageResources resources) {
+        StorageLimits limits = resources.limits();
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setFormatVersion(StoreHandles.TABLE_FORMAT)
+                .setBlockCache(resources.cache())
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
+                // A large store's indexes and filters exceed the cache, so a read must load only a part of them.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
+                .setBlockSize(family == Family.OPLOG ? 32 << 10 : limits.option(RocksOption.BLOCK_SIZE));
+        // The oplog and the undo records are read by range.
+        if (family != Family.OPLOG && family != Family.UNDO) {
+            table.setFilterPolicy(resources.filter()).setWholeKeyFiltering(family != Family.INDEX);
+        }
+        try (ColumnFamilyOptions parsed = parsedOptions();
+                DBOptions defaults = new DBOptions();
+                Options base = new Options(defaults, parsed);
+                var deletions =
+                        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0)) {
+            base.setTablePropertiesCollectorFactory(List.of(deletions));
+            ColumnFamilyOptions result = new ColumnFamilyOptions(base)
+                    .setTableFormatConfig(table)
+                    .setWriteBufferSize(limits.memtableBytes())
+                    .setMaxWriteBufferNumber(3)
+                    .setMaxCompactionBytes(StoreHandles.MAX_COMPACTION_BYTES)
+                    .setTargetFileSizeBase(limits.option(RocksOption.TARGET_FILE_SIZE_BASE))
+                    .setMaxBytesForLevelBase(limits.option(RocksOption.MAX_BYTES_FOR_LEVEL_BASE))
+                    // An index scan visits every level 0 file, while record reads have a cache and a filter.
+                    .setLevel0FileNumCompactionTrigger(
+                            family == Family.INDEX || family == Family.META ? IndexCompaction.LEVEL_0_FILES : 12)
+                    .setLevel0SlowdownWritesTrigger(2 * IndexCompaction.BULK_LEVEL_0_FILES)
+                    .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
+                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                    .setLevelCompactionDynamicLevelBytes(true);
+            return family == Family.INDEX ? result.useFixedLengthPrefixExtractor(IndexStore.FILTERED_BYTES) : result;
+        }
+    }
+
+    /** Returns the options that RocksDB's Java API accepts only as text. */
+    private static ColumnFamilyOptions parsedOptions() {
+        // By default RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers. Snapshots are
+        // short, so that frees little, and an incremental backup would copy the file again.
+        Properties text = new Properties();
+        text.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
+    }
+}
