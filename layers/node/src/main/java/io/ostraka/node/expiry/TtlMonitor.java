@@ -1,38 +1,58 @@
 package io.ostraka.node.expiry;
 
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.path.FieldPath;
+import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.query.collation.Collation;
-import io.ostraka.query.filter.Filter;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.execute.Row;
 import io.ostraka.query.filter.FilterPrinter;
-import io.ostraka.query.filter.ValueTest;
-import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.StorageFailure;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.bson.BsonDateTime;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes documents whose date in a TTL index is more than {@code expireAfterSeconds} old. Each shard deletes only the
- * documents that it owns. Runs on one thread of the primary.
+ * documents that it owns. Indexes take bounded turns, between which migrations can commit. Runs on one thread of the
+ * primary.
  */
 @NullMarked
 public final class TtlMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
+
+    private static final int TURN_DOCUMENTS = 10_000;
+    private static final long TURN_BYTES = 16 << 20;
+    private static final long TURN_ID_BYTES = 256 << 10;
+    private static final Duration BLOCKED_DELAY = Duration.ofMillis(100);
+
+    /** The documents that a turn deleted, and the most that it could have. */
+    private record Turn(long deleted, long limit) {
+        static final Turn NONE = new Turn(0, 1);
+
+        /** A full turn can miss its limit, because clients change some of its documents first. */
+        boolean leftBacklog() {
+            return deleted > limit / 2;
+        }
+    }
 
     private final WriteParts parts;
     private final Editor editor;
@@ -57,7 +77,8 @@ public final class TtlMonitor implements Runnable {
                 boolean rescheduled =
                         operation.waitFor(schedule.change(), schedule.pause().toNanos());
                 if (!rescheduled && schedule.isOn()) {
-                    schedule.countPass(expire());
+                    var _ = expire();
+                    schedule.countPass();
                 }
             } catch (CommandException over) {
                 LOG.debug("documents expire no more here: {}", over.getMessage());
@@ -73,52 +94,69 @@ public final class TtlMonitor implements Runnable {
      */
     public long expire() {
         long deleted = 0;
-        for (CollectionEntry collection : parts.views().catalog().all()) {
-            if (collection.expiresBy().isPresent()) {
-                operation.checkAlive();
-                deleted += expire(
-                        collection,
-                        FieldPath.of(collection.expiresBy().get()),
-                        collection.options().getNumber("expireAfterSeconds").longValue(),
-                        Optional.empty(),
-                        collection.collation());
+        Set<Integer> pending = allRules();
+        long listedNanos = parts.clock().nanos();
+        while (!pending.isEmpty() && schedule.isOn()) {
+            long round = round(pending);
+            deleted += round;
+            if (round == 0 && !pending.isEmpty()) {
+                operation.sleep(BLOCKED_DELAY);
             }
-            for (IndexEntry index : collection.indexes()) {
-                if (index.isReady() && index.definition().expireAfterSeconds().isPresent()) {
-                    operation.checkAlive();
-                    deleted += expire(
-                            collection,
-                            index.definition().fields().getFirst().path(),
-                            index.definition().expireAfterSeconds().getAsLong(),
-                            index.definition().partial(),
-                            index.definition().collation());
-                }
+            // A long backlog must not delay the next turn of the other indexes.
+            if (!pending.isEmpty()
+                    && parts.clock().nanos() - listedNanos >= schedule.pause().toNanos()) {
+                pending = allRules();
+                listedNanos = parts.clock().nanos();
             }
         }
         return deleted;
     }
 
-    private long expire(
-            CollectionEntry collection, FieldPath path, long seconds, Optional<Filter> partial, Collation collation) {
-        long before = parts.clock().wallMillis() - 1_000 * seconds;
-        List<Filter> all = new ArrayList<>();
-        all.add(new Filter.Field(
-                path, new ValueTest.Compare(ValueTest.Comparison.LESS_OR_EQUAL, new BsonDateTime(before))));
-        partial.ifPresent(all::add);
-        RunContext context = contexts.get().with(collation);
-        FindQuery query = FindQuery.of(all.size() == 1 ? all.getFirst() : new Filter.And(all))
-                .collated(collation);
-        try {
-            if (!collection.globalIndexes().isEmpty()) {
-                return parts.guard()
-                        .expire(
-                                operation,
-                                collection.namespace(),
-                                FilterPrinter.print(query.filter()),
-                                collation.toDocument());
+    /** Returns the idents of all TTL rules. */
+    public Set<Integer> allRules() {
+        Set<Integer> idents = new TreeSet<>();
+        for (CollectionEntry collection : parts.views().catalog().all(CollectionTrait.EXPIRING)) {
+            idents.addAll(TtlRule.allOf(collection).keySet());
+        }
+        return idents;
+    }
+
+    /** Gives each pending rule one turn, removes those that have finished, and returns the number of deletions. */
+    public long round(Set<Integer> pending) {
+        long deleted = 0;
+        for (int ident : List.copyOf(pending)) {
+            operation.checkAlive();
+            Optional<TtlRule> rule = TtlRule.find(parts.views().catalog(), ident);
+            if (rule.filter(TtlRule::isBlocked).isPresent()) {
+                continue;
             }
-            return editor.many(collection.namespace(), Selection.of(query, context), Edit.DELETE, operation)
-                    .modified();
+            long began = parts.clock().nanos();
+            Turn turn = rule.map(this::takeTurn).orElse(Turn.NONE);
+            deleted += turn.deleted();
+            schedule.countDeleted(turn.deleted());
+            if (!turn.leftBacklog()) {
+                pending.remove(ident);
+            }
+            if (turn.deleted() > 0) {
+                parts.background().pace(began, operation);
+            }
+        }
+        return deleted;
+    }
+
+    private Turn takeTurn(TtlRule rule) {
+        CollectionEntry collection = rule.collection();
+        try {
+            int limit = turnLimit(collection);
+            Selection expired = Selection.of(
+                    rule.expiredAt(parts.clock().wallMillis()).limited(limit),
+                    contexts.get().with(rule.collation()));
+            return collection.globalIndexes().isEmpty()
+                    ? new Turn(
+                            editor.many(collection.namespace(), expired, Edit.DELETE, operation)
+                                    .modified(),
+                            limit)
+                    : deleteWithGlobalIndexes(rule, expired, limit);
         } catch (CommandException | StorageFailure notNow) {
             operation.checkAlive();
             LogEvent.log(
@@ -127,7 +165,52 @@ public final class TtlMonitor implements Runnable {
                     "TTL deletion on {namespace} failed and will be retried: {reason}",
                     collection.namespace(),
                     notNow.getMessage());
-            return 0;
+            return Turn.NONE;
         }
+    }
+
+    private int turnLimit(CollectionEntry collection) {
+        try (View view = parts.views().open()) {
+            Totals totals = view.totals(collection);
+            long meanBytes = totals.bytes() / Math.max(1, totals.documents());
+            return Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
+        }
+    }
+
+    /** The config server deletes all that a filter matches, so the filter names the documents of this turn. */
+    private Turn deleteWithGlobalIndexes(TtlRule rule, Selection expired, int limit) {
+        BsonArray ids = new BsonArray();
+        long bytes = 0;
+        try (View view = parts.views().open()) {
+            Optional<CollectionEntry> current =
+                    view.catalog().byIdent(rule.collection().ident());
+            if (current.isPresent()) {
+                try (Execution rows = expired.open(view, current.get())) {
+                    for (Row row = rows.next(); row != null && bytes < TURN_ID_BYTES; row = rows.next()) {
+                        RawDocument id = new RawBuilder()
+                                .element(row.document().find("_id"))
+                                .build();
+                        ids.add(id.get("_id"));
+                        bytes += id.size();
+                    }
+                }
+            }
+        }
+        if (ids.isEmpty()) {
+            return Turn.NONE;
+        }
+        BsonDocument filter = new BsonDocument(
+                "$and",
+                new BsonArray(List.of(
+                        FilterPrinter.print(expired.query().filter()),
+                        new BsonDocument("_id", new BsonDocument("$in", ids)))));
+        return new Turn(
+                parts.guard()
+                        .expire(
+                                operation,
+                                rule.collection().namespace(),
+                                filter,
+                                rule.collation().toDocument()),
+                bytes < TURN_ID_BYTES ? limit : ids.size());
     }
 }

@@ -47,8 +47,11 @@ public final class TtlSchedule {
         told.complete(null);
     }
 
-    synchronized void countPass(long deleted) {
+    synchronized void countPass() {
         passes++;
+    }
+
+    synchronized void countDeleted(long deleted) {
         deletedDocuments += deleted;
     }
 

@@ -8,6 +8,7 @@ import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,13 +27,16 @@ class DocumentExpiryTest {
     }
 
     private static long expire(TestMember test) {
+        return monitor(test).expire();
+    }
+
+    private static TtlMonitor monitor(TestMember test) {
         return new TtlMonitor(
-                        test.member().parts(),
-                        test.member().editor(),
-                        () -> test.member().context(() -> {}),
-                        new TtlSchedule(TtlSchedule.PAUSE),
-                        test.operation())
-                .expire();
+                test.member().parts(),
+                test.member().editor(),
+                () -> test.member().context(() -> {}),
+                new TtlSchedule(TtlSchedule.PAUSE),
+                test.operation());
     }
 
     private static long count(TestMember test) {
@@ -73,6 +77,23 @@ class DocumentExpiryTest {
                     "{_id: 2, kind: 'long', at: {$date: {$numberLong: '0'}}}");
             assertThat(expire(test)).isEqualTo(1);
             assertThat(count(test)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aBacklogLeavesOtherIndexesTheirTurn() {
+        try (TestMember test = new TestMember(folder.resolve("data"))) {
+            index(test, "{key: {a: 1}, name: 'a', expireAfterSeconds: 0}");
+            index(test, "{key: {b: 1}, name: 'b', expireAfterSeconds: 0}");
+            test.insert(USERS, Collections.nCopies(20_005, "{a: {$date: 0}}").toArray(String[]::new));
+            test.insert(USERS, "{b: {$date: 0}}");
+            TtlMonitor monitor = monitor(test);
+            var pending = monitor.allRules();
+
+            assertThat(monitor.round(pending)).isEqualTo(10_001);
+            assertThat(pending).hasSize(1);
+            assertThat(monitor.expire()).isEqualTo(10_005);
+            assertThat(count(test)).isZero();
         }
     }
 }
