@@ -137,8 +137,15 @@ public final class ShardServer implements AutoCloseable {
                 parts.counters());
         mover = new Mover(moving);
         resharder = new Resharder(moving, this::identity);
-        splitter =
-                new Splitter(member.views(), refresher, config, this::identity, parts.clock(), Splitter.Limits.DEFAULT);
+        splitter = new Splitter(
+                member.views(),
+                member.engine(),
+                member.background(),
+                refresher,
+                config,
+                this::identity,
+                parts.clock(),
+                Splitter.Limits.DEFAULT);
         CollectionPreparation preparation = new CollectionPreparation(
                 member.views(),
                 member.collections(),

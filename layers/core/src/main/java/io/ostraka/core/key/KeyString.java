@@ -73,4 +73,11 @@ public record KeyString(byte[] bytes, byte[] typeBits) implements Comparable<Key
     public static int valueEnd(byte[] key, int start, boolean descending) {
         return KeyStringReader.valueEnd(key, start, descending);
     }
+
+    /** Returns bytes that sort after every key that starts with these encoded values, and before every greater one. */
+    public static byte[] after(byte[] values) {
+        byte[] bound = Arrays.copyOf(values, values.length + 1);
+        bound[values.length] = (byte) KeyCode.AFTER;
+        return bound;
+    }
 }

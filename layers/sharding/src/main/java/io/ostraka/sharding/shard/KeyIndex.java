@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
@@ -8,6 +9,8 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.FirstKeys;
 import io.ostraka.node.view.View;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import java.util.Arrays;
@@ -86,6 +89,36 @@ public final class KeyIndex {
             }
             return true;
         }
+    }
+
+    /** Returns the part of an entry that holds the shard key. */
+    static byte[] prefix(byte[] entry, ShardKey key) {
+        byte[] keyString = IndexStore.keyString(entry);
+        int end = 0;
+        for (int field = 0; field < key.size(); field++) {
+            end = KeyString.valueEnd(keyString, end, false);
+        }
+        return Arrays.copyOf(keyString, end);
+    }
+
+    /** Returns a position after all entries with this {@link #prefix}. */
+    byte[] after(byte[] prefix) {
+        return new IndexStore(index.ident()).from(KeyString.after(prefix));
+    }
+
+    /** Whether all documents of a range have the same shard key. Reads at most two entries. */
+    boolean hasOneKey(View view, KeyRange range, ShardKey key) {
+        IndexStore store = new IndexStore(index.ident());
+        try (Rows rows = view.store().rows(Family.INDEX, store.from(range.min()), store.from(range.max()))) {
+            return rows.first() && !rows.seek(after(prefix(rows.key(), key)));
+        }
+    }
+
+    /** Estimates the fraction of the documents that are in a range, from the sizes of the index's blocks. */
+    double estimatedShare(Engine engine, KeyRange range) {
+        IndexStore store = new IndexStore(index.ident());
+        long part = engine.estimatedBytes(Family.INDEX, store.from(range.min()), store.from(range.max()));
+        return (double) part / Math.max(1, engine.estimatedBytes(Family.INDEX, store.start(), store.end()));
     }
 
     int ident() {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -64,6 +65,7 @@ public final class PlacementRefresher {
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, KnownPlacement> known = new ConcurrentHashMap<>();
+    private final Set<Namespace> changed = ConcurrentHashMap.newKeySet();
     private final SharedCall<Namespace, KnownPlacement> requested = new SharedCall<>();
     private final List<ReentrantLock> locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
@@ -104,6 +106,15 @@ public final class PlacementRefresher {
     /** Forgets a collection: it was dropped or renamed. */
     public void forget(Namespace namespace) {
         known.remove(namespace);
+        changed.add(namespace);
+    }
+
+    /** Moves to {@code target} the collections that were refreshed or forgotten since the last call. */
+    void drainChanged(Set<Namespace> target) {
+        for (Namespace namespace : changed) {
+            changed.remove(namespace);
+            target.add(namespace);
+        }
     }
 
     /** Refreshes the placement for a routed request. Concurrent requests share a refresh. */
@@ -157,6 +168,7 @@ public final class PlacementRefresher {
                 return null;
             });
             known.put(namespace, placement);
+            changed.add(namespace);
             return placement;
         } finally {
             lock.unlock();

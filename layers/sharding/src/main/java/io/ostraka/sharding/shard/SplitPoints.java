@@ -11,6 +11,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.sharding.balancer.SplitPointFinder;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -44,14 +45,34 @@ record SplitPoints(
      */
     static SplitPoints every(
             View view, CollectionEntry entry, ShardKey key, KeyRange range, long partBytes, Operation operation) {
+        return scan(view, entry, key, range, partBytes, Long.MAX_VALUE, operation::checkAlive);
+    }
+
+    /**
+     * Finds the points that cut a range into halves of the chunk size. The rest of a key that exceeds the chunk size alone is
+     * neither read nor counted.
+     */
+    static SplitPoints ofChunk(
+            View view, CollectionEntry entry, ShardKey key, KeyRange range, long chunkBytes, Runnable onEntry) {
+        return scan(view, entry, key, range, chunkBytes / 2, chunkBytes, onEntry);
+    }
+
+    private static SplitPoints scan(
+            View view,
+            CollectionEntry entry,
+            ShardKey key,
+            KeyRange range,
+            long partBytes,
+            long maxKeyBytes,
+            Runnable onEntry) {
         Optional<KeyIndex> index = KeyIndex.of(entry, key);
         long documents = view.totals(entry).documents();
         if (index.isEmpty() || documents == 0) {
             return NONE;
         }
         long mean = Math.max(1, view.totals(entry).bytes() / documents);
-        Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), operation);
-        boolean ignored = index.get().walk(view, range, Optional.empty(), walk::visit);
+        Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), onEntry);
+        walk.run(range, maxKeyBytes / mean);
         return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull());
     }
 
@@ -83,8 +104,8 @@ record SplitPoints(
         if (index.isEmpty() || all.entries < 2) {
             return Optional.empty();
         }
-        Walk walk = new Walk(view, index.get(), key, all.entries / 2, operation);
-        boolean ignored = index.get().walk(view, range, Optional.empty(), walk::visit);
+        Walk walk = new Walk(view, index.get(), key, all.entries / 2, operation::checkAlive);
+        walk.run(range, Long.MAX_VALUE);
         if (!walk.points().isEmpty()) {
             return Optional.of(walk.points().getFirst());
         }
@@ -95,31 +116,65 @@ record SplitPoints(
     /** Counts index entries and passes them to a {@link SplitPointFinder}. */
     private static final class Walk {
         private final Function<RecordId, Optional<BsonDocument>> boundOf;
-        private final SplitPointFinder<RecordId> finder;
-        private final Operation operation;
+        private final SplitPointFinder<byte[]> finder;
+        private final View view;
+        private final KeyIndex index;
+        private final ShardKey key;
+        private final Runnable onEntry;
         private final List<BsonDocument> points = new ArrayList<>();
         private long heapBytes;
         private long entries;
         private RecordId lastId;
+        private byte[] lastPrefix;
+        private byte[] partStart;
+        private long entriesOfKey;
 
-        Walk(View view, KeyIndex index, ShardKey key, long perPart, Operation operation) {
+        Walk(View view, KeyIndex index, ShardKey key, long perPart, Runnable onEntry) {
             this.boundOf = id -> index.document(view, id).map(key::boundOfStored);
-            this.finder = new SplitPointFinder<>(perPart, boundOf.andThen(bound -> bound.map(key::encodeBound)));
-            this.operation = operation;
+            this.finder = new SplitPointFinder<>(perPart, Optional::of);
+            this.view = view;
+            this.index = index;
+            this.key = key;
+            this.onEntry = onEntry;
         }
 
-        boolean visit(byte[] entry, RecordId id) {
-            operation.checkAlive();
+        void run(KeyRange range, long maxEntriesOfKey) {
+            KeyIndex.Visitor visitor = (entry, id) -> {
+                visit(entry, id);
+                return entriesOfKey <= maxEntriesOfKey;
+            };
+            Optional<byte[]> position = Optional.empty();
+            while (!index.walk(view, range, position, visitor)) {
+                position = Optional.of(index.after(lastPrefix));
+            }
+        }
+
+        private void visit(byte[] entry, RecordId id) {
+            onEntry.run();
+            byte[] prefix = KeyIndex.prefix(entry, key);
+            entriesOfKey = Arrays.equals(prefix, lastPrefix) ? entriesOfKey + 1 : 1;
+            lastPrefix = prefix;
             entries++;
             lastId = id;
             if (!isFull()) {
-                finder.add(id);
-                if (finder.count() > points.size()) {
-                    points.add(boundOf.apply(id).orElseThrow());
-                    heapBytes += Decoding.heapBytes(RawDocument.of(points.getLast()), false);
+                int before = finder.count();
+                finder.add(prefix);
+                if (entries == 1 || finder.count() > before) {
+                    startPart(boundOf.apply(id).orElseThrow());
                 }
             }
-            return true;
+        }
+
+        /** An {@code _id} index with a collation can have another order than the shard key, and points must ascend. */
+        private void startPart(BsonDocument bound) {
+            byte[] encoded = key.encodeBound(bound);
+            if (partStart == null) {
+                partStart = encoded;
+            } else if (Arrays.compareUnsigned(encoded, partStart) > 0) {
+                partStart = encoded;
+                points.add(bound);
+                heapBytes += Decoding.heapBytes(RawDocument.of(bound), false);
+            }
         }
 
         List<BsonDocument> points() {

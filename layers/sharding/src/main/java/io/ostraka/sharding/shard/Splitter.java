@@ -3,6 +3,7 @@ package io.ostraka.sharding.shard;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
@@ -14,28 +15,36 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
+import io.ostraka.storage.Engine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonMaxKey;
 import org.jspecify.annotations.Nullable;
@@ -72,8 +81,16 @@ public final class Splitter implements AutoCloseable {
     /** Writes to the last chunk of which so many in a hundred go to its very end are a rising key. */
     private static final int RISING_PERCENT = 80;
 
+    /** RocksDB's estimates are too coarse for the index of a collection with fewer documents. */
+    private static final long MIN_ESTIMATED_DOCUMENTS = 20_000;
+
+    private static final int ENTRIES_PER_STEP = 20_000;
+
     /** A chunk by its collection and lower end. */
     private record ChunkId(Namespace namespace, ByteBuffer min) {
+        static final Comparator<ChunkId> ORDER =
+                Comparator.comparing(ChunkId::namespace).thenComparing(ChunkId::min);
+
         static ChunkId of(Namespace namespace, Chunk chunk) {
             return new ChunkId(namespace, ByteBuffer.wrap(chunk.range().min()));
         }
@@ -87,8 +104,8 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    /** A key of a chunk that this splitter marked as jumbo. */
-    private record JumboMark(Generation generation, BsonDocument key) {}
+    /** A key of a chunk that this splitter marked as jumbo, and the checks that were due since. */
+    private record JumboMark(Generation generation, BsonDocument key, AtomicLong checks) {}
 
     /** What was written to a chunk since it was looked at. */
     private static final class Written {
@@ -116,6 +133,8 @@ public final class Splitter implements AutoCloseable {
     }
 
     private final Views views;
+    private final Engine engine;
+    private final BackgroundScheduler background;
     private final PlacementRefresher refresher;
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
@@ -133,17 +152,22 @@ public final class Splitter implements AutoCloseable {
 
     private final Map<ChunkId, Written> written = new ConcurrentHashMap<>();
     /** Chunks looked at, with the version they had. Only the splitter's thread. */
-    private final Map<ChunkId, Checked> looked = new HashMap<>();
+    private final NavigableMap<ChunkId, Checked> looked = new TreeMap<>(ChunkId.ORDER);
     /** Chunks to look at once more, and from when on: what was counted may not have been there yet. Only the splitter's thread. */
     private final Map<ChunkId, Long> again = new HashMap<>();
 
     private final Map<ChunkId, Long> late = new HashMap<>();
 
-    /** Only the splitter's thread. A new splitter checks every chunk, which fills it again. */
+    /** Only the splitter's thread. A new splitter checks the oversized chunks, which fills it again. */
     private final Map<ChunkId, JumboMark> jumboMarks = new HashMap<>();
 
-    /** Placements with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
-    private Set<KnownPlacement> settled = Set.of();
+    /** Collections that may have unchecked chunks. Only the splitter's thread. */
+    private final NavigableSet<Namespace> changed = new TreeSet<>();
+
+    /** Collections that an earlier primary has been splitting, until their first check. Only the splitter's thread. */
+    private final Set<Namespace> inherited = new HashSet<>();
+
+    private Catalog seenCatalog = Catalog.EMPTY;
 
     private final Bell due = new Bell();
     private final Set<ChunkId> queue = new LinkedHashSet<>();
@@ -152,12 +176,16 @@ public final class Splitter implements AutoCloseable {
 
     public Splitter(
             Views views,
+            Engine engine,
+            BackgroundScheduler background,
             PlacementRefresher refresher,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
             Limits limits) {
         this.views = views;
+        this.engine = engine;
+        this.background = background;
         this.refresher = refresher;
         this.config = config;
         this.identity = identity;
@@ -166,6 +194,7 @@ public final class Splitter implements AutoCloseable {
     }
 
     public void start() {
+        views.catalog().all(CollectionTrait.TRACKED).forEach(entry -> inherited.add(entry.namespace()));
         thread = Thread.ofVirtual().name("splitter").start(new RestartingLoop(clock, this::loop));
     }
 
@@ -291,26 +320,42 @@ public final class Splitter implements AutoCloseable {
         if (shard.isEmpty()) {
             return;
         }
-        Set<KnownPlacement> stillSettled = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (CollectionEntry entry : views.catalog().all()) {
-            if (entry.ownership().isEmpty()) {
-                continue;
+        Catalog catalog = views.catalog();
+        Stream.concat(catalog.notIn(seenCatalog).stream(), seenCatalog.notIn(catalog).stream())
+                .filter(entry -> entry.ownership().isPresent())
+                .forEach(entry -> changed.add(entry.namespace()));
+        seenCatalog = catalog;
+        refresher.drainChanged(changed);
+        for (Namespace namespace : List.copyOf(changed)) {
+            long began = clock.nanos();
+            boolean isInherited = inherited.contains(namespace);
+            forgetUnowned(namespace, shard.get());
+            if (catalog.find(namespace).flatMap(CollectionEntry::ownership).isPresent()) {
+                KnownPlacement known = refresher
+                        .known(namespace)
+                        .filter(found -> found.table().isPresent())
+                        .orElseGet(() -> refresher.refresh(namespace, operation()));
+                if (known.table().isPresent()) {
+                    enqueueUnchecked(namespace, known, shard.get(), isInherited);
+                }
             }
-            KnownPlacement known = refresher
-                    .known(entry.namespace())
-                    .filter(found -> found.table().isPresent())
-                    .orElseGet(() -> refresher.refresh(entry.namespace(), operation()));
-            if (known.table().isPresent()
-                    && (settled.contains(known) || !enqueueUnchecked(entry.namespace(), known, shard.get()))) {
-                stillSettled.add(known);
+            changed.remove(namespace);
+            if (inherited.remove(namespace)) {
+                background.pace(began, walking());
             }
         }
-        if (!stillSettled.equals(settled) || !isEmpty()) {
-            looked.keySet().removeIf(id -> !isOwned(id, shard.get()));
-            jumboMarks.keySet().retainAll(looked.keySet());
-            written.keySet().stream().filter(id -> !isOwned(id, shard.get())).forEach(this::takeWritten);
+    }
+
+    private void forgetUnowned(Namespace namespace, ShardId shard) {
+        for (ChunkId id = looked.ceilingKey(new ChunkId(namespace, ByteBuffer.allocate(0)));
+                id != null && id.namespace.equals(namespace);
+                id = looked.higherKey(id)) {
+            if (!isOwned(id, shard)) {
+                looked.remove(id);
+                jumboMarks.remove(id);
+                var _ = takeWritten(id);
+            }
         }
-        settled = stillSettled;
     }
 
     /** False once a chunk has been merged, migrated or dropped. */
@@ -326,19 +371,66 @@ public final class Splitter implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Returns whether the shard has any unchecked chunk in the table. */
-    private boolean enqueueUnchecked(Namespace namespace, KnownPlacement known, ShardId shard) {
-        boolean found = false;
+    private void enqueueUnchecked(Namespace namespace, KnownPlacement known, ShardId shard, boolean isInherited) {
         for (Chunk chunk : known.table().orElseThrow().chunks()) {
-            if (chunk.owner().equals(shard)) {
-                ChunkId id = ChunkId.of(namespace, chunk);
-                if (!Checked.of(known, chunk).equals(looked.get(id))) {
-                    enqueue(id);
-                    found = true;
-                }
+            ChunkId id = ChunkId.of(namespace, chunk);
+            if (!chunk.owner().equals(shard) || Checked.of(known, chunk).equals(looked.get(id))) {
+                continue;
+            }
+            if (isInherited && seemsToFit(known, chunk)) {
+                looked.put(id, Checked.of(known, chunk));
+            } else {
+                enqueue(id);
             }
         }
-        return found;
+    }
+
+    /** Estimates without a scan. If it is wrong, the split waits until writes make the next check due. */
+    private boolean seemsToFit(KnownPlacement known, Chunk chunk) {
+        RoutingTable table = known.table().orElseThrow();
+        try (View view = views.open()) {
+            return view.find(table.namespace())
+                    .filter(entry -> view.totals(entry).documents() >= MIN_ESTIMATED_DOCUMENTS)
+                    .flatMap(entry -> KeyIndex.of(entry, table.key())
+                            .map(index -> index.estimatedShare(engine, chunk.range())
+                                    * view.totals(entry).bytes()))
+                    .filter(bytes -> bytes < known.chunkBytes())
+                    .isPresent();
+        }
+    }
+
+    /** A jumbo chunk with one key cannot be split. It can only shrink, so the interval between its scans doubles. */
+    private boolean skipsJumbo(KnownPlacement known, Chunk chunk, ChunkId id) {
+        JumboMark mark = jumboMarks.get(id);
+        if (mark == null
+                || !Checked.of(known, chunk).equals(looked.get(id))
+                || Long.bitCount(mark.checks.incrementAndGet()) == 1) {
+            return false;
+        }
+        ShardKey key = known.table().orElseThrow().key();
+        try (View view = views.open()) {
+            return view.find(id.namespace)
+                    .filter(entry -> view.totals(entry).bytes() >= known.chunkBytes())
+                    .flatMap(entry -> KeyIndex.of(entry, key))
+                    .filter(index -> index.hasOneKey(view, chunk.range(), key))
+                    .isPresent();
+        }
+    }
+
+    /** Runs at each entry of a scan, and yields to clients. */
+    private final class ScanPacer implements Runnable {
+        private final Operation operation = walking();
+        private long began = clock.nanos();
+        private long entries;
+
+        @Override
+        public void run() {
+            operation.checkAlive();
+            if (++entries % ENTRIES_PER_STEP == 0) {
+                background.pace(began, operation);
+                began = clock.nanos();
+            }
+        }
     }
 
     private Operation operation() {
@@ -363,7 +455,7 @@ public final class Splitter implements AutoCloseable {
                 || !ChunkId.of(id.namespace, chunk).equals(id)) {
             return;
         }
-        if (known.get().autosplit()) {
+        if (known.get().autosplit() && !skipsJumbo(known.get(), chunk, id)) {
             long chunkBytes = known.get().chunkBytes();
             long bytes = split(table.get(), chunk, chunkBytes, writes != null && writes.isRising());
             if (bytes < chunkBytes) {
@@ -391,13 +483,13 @@ public final class Splitter implements AutoCloseable {
             if (all < chunkBytes) {
                 return all;
             }
-            found = SplitPoints.every(view, entry.get(), table.key(), chunk.range(), chunkBytes / 2, walking());
+            found = SplitPoints.ofChunk(view, entry.get(), table.key(), chunk.range(), chunkBytes, new ScanPacer());
         }
         if (found.bytes() < chunkBytes) {
             return found.bytes();
         }
         if (found.points().isEmpty()) {
-            jumbo(table, chunk);
+            found.last().ifPresent(inside -> markJumbo(table, chunk, inside));
             return found.bytes();
         }
         List<BsonDocument> points = new ArrayList<>(found.points());
@@ -445,19 +537,12 @@ public final class Splitter implements AutoCloseable {
                 points.size() + 1);
     }
 
-    private void jumbo(RoutingTable table, Chunk chunk) {
-        try (View view = views.open()) {
-            Optional<CollectionEntry> entry = view.find(table.namespace());
-            Optional<BsonDocument> inside = entry.flatMap(
-                    found -> SplitPoints.every(view, found, table.key(), chunk.range(), Long.MAX_VALUE, walking())
-                            .last());
-            if (inside.isPresent()) {
-                BsonDocument ignored = config.call(
-                        new MarkJumboRequest(table.namespace(), inside.get(), true).toBson(),
-                        Deadline.in(clock, CALL_MILLIS));
-                jumboMarks.put(ChunkId.of(table.namespace(), chunk), new JumboMark(table.generation(), inside.get()));
-            }
-        }
+    private void markJumbo(RoutingTable table, Chunk chunk, BsonDocument inside) {
+        var _ = config.call(
+                new MarkJumboRequest(table.namespace(), inside, true).toBson(), Deadline.in(clock, CALL_MILLIS));
+        jumboMarks.compute(
+                ChunkId.of(table.namespace(), chunk),
+                (_, old) -> new JumboMark(table.generation(), inside, old == null ? new AtomicLong() : old.checks));
     }
 
     /** Lets the balancer move a chunk that fits again, because it shrank or the chunk size grew. */

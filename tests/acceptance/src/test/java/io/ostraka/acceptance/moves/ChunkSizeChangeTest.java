@@ -11,6 +11,7 @@ import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.Document;
+import org.bson.types.MinKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -103,5 +104,26 @@ class ChunkSizeChangeTest {
                 .insertMany(Stream.generate(() -> new Document("text", "x".repeat(50_000)))
                         .limit(40)
                         .toList());
+    }
+
+    @Test
+    void aSplitSkipsJumboKeysAndKeepsEqualKeysTogether(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        var collection = shared.client().getDatabase("skipped").getCollection("c");
+        collection.createIndex(Document.parse("{k: 1, _id: -1}"));
+        List<String> keys = List.of("a", "a\0", "b");
+        for (String key : keys) {
+            collection.insertMany(Stream.generate(() -> new Document("k", key).append("text", "x".repeat(50_000)))
+                    .limit(30)
+                    .toList());
+        }
+        admin.run("{shardCollection: 'skipped.c', key: {k: 1}}");
+        admin.run("{configureCollectionBalancing: 'skipped.c', chunkSize: 1}");
+
+        Awaiting.await(() -> admin.chunks("skipped.c").size() > 1);
+        assertThat(admin.chunks("skipped.c"))
+                .<Object>map(chunk -> chunk.get("min", Document.class).get("k"))
+                .containsExactlyInAnyOrder(new MinKey(), keys.get(1), keys.get(2));
+        shared.client().getDatabase("skipped").drop();
     }
 }
