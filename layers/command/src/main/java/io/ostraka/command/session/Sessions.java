@@ -8,10 +8,11 @@ import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 
@@ -27,11 +28,18 @@ public final class Sessions implements KnownSessions {
     private static final BsonBinary NOBODY =
             new BsonBinary(HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"));
 
-    private record Use(long nanos, long wallMillis) {}
+    /** A session keeps its position in the queue for this long, so that most requests take no lock. */
+    private static final long REQUEUE_NANOS = 1_000_000_000;
+
+    private record Use(long nanos, long wallMillis, long queuedNanos) {}
 
     private final Clock clock;
     private final Duration timeout;
-    private final Map<RawDocument, Use> lastUse;
+    private final int max;
+    private final Map<RawDocument, Use> lastUse = new ConcurrentHashMap<>();
+
+    /** The same sessions, least recently used first. */
+    private final SequencedSet<RawDocument> queue = new LinkedHashSet<>();
 
     public Sessions(int max, Clock clock) {
         this(max, clock, TIMEOUT);
@@ -41,12 +49,7 @@ public final class Sessions implements KnownSessions {
     public Sessions(int max, Clock clock, Duration timeout) {
         this.clock = clock;
         this.timeout = timeout;
-        lastUse = new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<RawDocument, Use> eldest) {
-                return size() > max;
-            }
-        };
+        this.max = max;
     }
 
     public Duration timeout() {
@@ -54,40 +57,52 @@ public final class Sessions implements KnownSessions {
     }
 
     @Override
-    public synchronized void used(RawDocument lsid) {
-        lastUse.put(lsid, new Use(clock.nanos(), clock.wallMillis()));
+    public void used(RawDocument lsid) {
+        long now = clock.nanos();
+        Use last = lastUse.get(lsid);
+        if (last == null
+                || now - last.queuedNanos() >= REQUEUE_NANOS
+                || lastUse.size() >= max
+                || !lastUse.replace(lsid, last, new Use(now, clock.wallMillis(), last.queuedNanos()))) {
+            requeue(lsid);
+        }
+    }
+
+    private synchronized void requeue(RawDocument lsid) {
+        long now = clock.nanos();
+        lastUse.put(lsid, new Use(now, clock.wallMillis(), now));
+        queue.addLast(lsid);
+        if (queue.size() > max) {
+            lastUse.remove(queue.removeFirst());
+        }
     }
 
     /** Removes a session, or returns false if it is unknown. */
     public synchronized boolean end(RawDocument lsid) {
+        queue.remove(lsid);
         return lastUse.remove(lsid) != null;
     }
 
     /** Removes and returns the expired sessions. */
     public synchronized List<RawDocument> expire() {
         List<RawDocument> expired = new ArrayList<>();
-        Iterator<Map.Entry<RawDocument, Use>> eldestFirst = lastUse.entrySet().iterator();
-        while (eldestFirst.hasNext()) {
-            Map.Entry<RawDocument, Use> each = eldestFirst.next();
-            if (clock.nanos() - each.getValue().nanos() <= timeout.toNanos()) {
-                break;
-            }
-            expired.add(each.getKey());
-            eldestFirst.remove();
+        while (!queue.isEmpty() && clock.nanos() - lastUse.get(queue.getFirst()).nanos() > timeout.toNanos()) {
+            expired.add(queue.removeFirst());
+            lastUse.remove(expired.getLast());
         }
         return expired;
     }
 
     public synchronized List<RawDocument> all() {
-        return List.copyOf(lastUse.keySet());
+        return List.copyOf(queue);
     }
 
     /** As {@code $listLocalSessions} shows them: {@code {_id: {id, uid}, lastUse}}. */
     public synchronized List<RawDocument> shown() {
         List<RawDocument> shown = new ArrayList<>();
-        lastUse.forEach((lsid, use) -> shown.add(new RawBuilder()
+        queue.forEach(lsid -> shown.add(new RawBuilder()
                 .put("_id", withUser(lsid))
-                .put("lastUse", new BsonDateTime(use.wallMillis()))
+                .put("lastUse", new BsonDateTime(lastUse.get(lsid).wallMillis()))
                 .build()));
         return shown;
     }
