@@ -24,7 +24,7 @@ final class RouterSpill implements SpillSpace, AutoCloseable {
     private record Opened(SpillFolder files, Closeable directory) {
         static Opened in(Path directory, Closeable release) {
             DiskMonitor monitor = DiskMonitor.of(directory, StorageLimits.DEFAULT.diskReserveBytes());
-            return new Opened(SpillFolder.open(directory, SpillFolder.BYTES_MAX, monitor::admitTemporary), release);
+            return new Opened(SpillFolder.open(directory, monitor), release);
         }
     }
 

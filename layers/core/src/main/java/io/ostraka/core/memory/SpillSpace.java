@@ -32,6 +32,11 @@ public interface SpillSpace {
         return true;
     }
 
+    /** Returns how many more bytes are known to fit, for work that can choose its size. */
+    default long availableBytes() {
+        return 0;
+    }
+
     /**
      * Begins a run.
      *

@@ -43,7 +43,7 @@ public final class FolderSpill implements SpillSpace {
         return new Rows() {
             @Override
             public long add(byte[] row) {
-                return file.add(row).orElseThrow(FolderSpill::full);
+                return file.add(row).orElseThrow(FolderSpill.this::full);
             }
 
             @Override
@@ -58,10 +58,15 @@ public final class FolderSpill implements SpillSpace {
         };
     }
 
-    private static CommandException full() {
+    @Override
+    public long availableBytes() {
+        return folder.availableBytes();
+    }
+
+    private CommandException full() {
         return OUT_OF_DISK_SPACE.because(
-                "Temporary query files have reached the limit of %d bytes. Sort or group less data at once.",
-                SpillFolder.BYTES_MAX);
+                "Temporary query files have reached the limit of %d bytes. Sort or group less data at once, or free disk space.",
+                folder.maxBytes());
     }
 
     private static Run reading(SpillFolder.Reader file) {

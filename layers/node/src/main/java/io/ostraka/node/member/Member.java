@@ -116,7 +116,7 @@ public final class Member implements AutoCloseable {
         background = owner.map(Member::background).orElseGet(() -> new BackgroundScheduler(settings.clock()));
         clock = new HybridClock(settings.clock());
         disk = owner.map(member -> member.disk).orElseGet(() -> diskAdmission(settings, engine));
-        spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, disk.monitor()::admitTemporary);
+        spilled = SpillFolder.open(folder.path(), disk.monitor());
         spill = new FolderSpill(spilled);
         backups = new BackupCheckpoints(
                 folder.path().resolve("ostraka.checkpoints"),

@@ -28,7 +28,7 @@ class EntryBufferTest {
         Random random = new Random(1);
         List<EntryBuffer.Entry> expected = new ArrayList<>();
         List<EntryBuffer.Entry> actual = new ArrayList<>();
-        try (SpillFolder folder = SpillFolder.open(directory, SpillFolder.BYTES_MAX)) {
+        try (SpillFolder folder = SpillFolder.open(directory, Long.MAX_VALUE)) {
             try (KeyedRuns runs = new KeyedRuns(new FolderSpill(folder), () -> {})) {
                 EntryBuffer buffer = new EntryBuffer();
                 for (int record = 1; record <= 20_000; record++) {
@@ -40,7 +40,7 @@ class EntryBufferTest {
                     buffer.add(expected.getLast());
                     if (buffer.size() > runBytes) {
                         runs.add(buffer.sorted());
-                        buffer.clear();
+                        buffer = new EntryBuffer();
                     }
                 }
                 assertThat(folder.bytes() > 0).isEqualTo(runBytes == 50_000);

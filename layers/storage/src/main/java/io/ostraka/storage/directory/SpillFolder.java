@@ -1,5 +1,6 @@
 package io.ostraka.storage.directory;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.storage.Rows;
 import java.io.BufferedInputStream;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * larger than its bound. Most hold rows that are written once and read once. Safe for many threads; a file is one thread's.
  */
 public final class SpillFolder implements AutoCloseable {
-    /** Bytes of all files together. */
-    public static final long BYTES_MAX = 16L << 30;
+    /** Up to this size, the files may take all space above the disk reserve. */
+    private static final long SMALL_BYTES = 16L << 30;
 
     private static final String NAME = "spill";
     private static final String FILE_NAMES = "(run|rows)-\\d+";
@@ -36,25 +38,31 @@ public final class SpillFolder implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path path;
-    private final long bytesMax;
+    private final long minLimit;
+    private final LongSupplier spareBytes;
     private final LongConsumer admission;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong files = new AtomicLong();
 
-    private SpillFolder(Path path, long bytesMax, LongConsumer admission) {
+    private SpillFolder(Path path, long minLimit, LongSupplier spareBytes, LongConsumer admission) {
         this.admission = admission;
         this.path = path;
-        this.bytesMax = bytesMax;
+        this.minLimit = minLimit;
+        this.spareBytes = spareBytes;
     }
 
     /** Opens the folder within a data folder; what another run has left in it goes. */
     public static SpillFolder open(Path dataFolder, long bytesMax) {
-        return open(dataFolder, bytesMax, _ -> {});
+        return open(dataFolder, bytesMax, () -> 0, _ -> {});
     }
 
-    /** Opens the directory. {@code admission} receives the size of each write, and throws to reject it. */
-    public static SpillFolder open(Path dataFolder, long bytesMax, LongConsumer admission) {
-        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), bytesMax, admission);
+    /** Opens the directory with a limit that follows the free space of its disk. */
+    public static SpillFolder open(Path dataFolder, DiskMonitor disk) {
+        return open(dataFolder, SMALL_BYTES, () -> disk.status().spareBytes(), disk::admitTemporary);
+    }
+
+    private static SpillFolder open(Path dataFolder, long minLimit, LongSupplier spareBytes, LongConsumer admission) {
+        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), minLimit, spareBytes, admission);
         folder.empty();
         return folder;
     }
@@ -76,6 +84,16 @@ public final class SpillFolder implements AutoCloseable {
     /** Bytes of all files now. */
     public long bytes() {
         return bytes.get();
+    }
+
+    /** Returns the current limit. It leaves half of a large disk's spare space, so that a query cannot stop writes. */
+    public long maxBytes() {
+        return Math.max(minLimit, (spareBytes.getAsLong() + bytes()) / 2);
+    }
+
+    /** Returns by how much the files can grow within the limit and above the disk reserve. */
+    public long availableBytes() {
+        return Math.clamp(maxBytes() - bytes(), 0, spareBytes.getAsLong());
     }
 
     /** A new file. */
@@ -105,7 +123,8 @@ public final class SpillFolder implements AutoCloseable {
 
     private boolean take(long more) {
         admission.accept(more);
-        if (bytes.addAndGet(more) > bytesMax) {
+        long total = bytes.addAndGet(more);
+        if (total > minLimit && total > maxBytes()) {
             bytes.addAndGet(-more);
             return false;
         }
@@ -197,6 +216,9 @@ public final class SpillFolder implements AutoCloseable {
     public final class Rows implements AutoCloseable {
         private static final int LENGTH_BITS = 28;
 
+        /** A row's offset and length share one non-negative long. */
+        private static final long MAX_FILE_BYTES = 1L << (Long.SIZE - 1 - LENGTH_BITS);
+
         private final Path file;
         private final FileChannel channel;
         private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
@@ -216,6 +238,11 @@ public final class SpillFolder implements AutoCloseable {
          * @return where it is; nothing if the folder is full
          */
         public OptionalLong add(byte[] row) {
+            if (size >= MAX_FILE_BYTES) {
+                throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                        "The temporary file of one pipeline stage has reached its limit of %d bytes. Process less data at once.",
+                        MAX_FILE_BYTES);
+            }
             int length = row.length + Integer.BYTES;
             if (!take(length)) {
                 return OptionalLong.empty();

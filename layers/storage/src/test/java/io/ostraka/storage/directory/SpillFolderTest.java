@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -37,6 +38,25 @@ class SpillFolderTest {
             readers.forEach(SpillFolder.Reader::close);
             assertThat(opened).isLessThan(500); // Other threads can open files too.
             assertThat(spill()).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void theLimitFollowsTheSpaceAboveTheReserve() {
+        long gigabyte = 1L << 30;
+        DiskMonitor disk = new DiskMonitor(
+                () -> new DiskMonitor.Usage(1_000 * gigabyte, 0, 0),
+                100 * gigabyte,
+                new Ballast(data, 0),
+                Clock.SYSTEM);
+        try (SpillFolder folder = SpillFolder.open(data, disk);
+                SpillFolder.Writer file = folder.begin()) {
+            assertThat(folder.availableBytes()).isEqualTo(450 * gigabyte);
+            disk.setReserve(990 * gigabyte);
+            assertThat(folder.availableBytes()).isEqualTo(10 * gigabyte);
+            disk.setReserve(1_001 * gigabyte);
+            assertThat(folder.availableBytes()).isZero();
+            assertThatThrownBy(() -> file.add(new byte[1])).hasMessageContaining("Cannot spill");
         }
     }
 
