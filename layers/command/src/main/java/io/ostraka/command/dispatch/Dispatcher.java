@@ -164,7 +164,7 @@ public final class Dispatcher {
         return run(message, client, new CompletableFuture<>()).whole();
     }
 
-    /** Runs a request that is interrupted when {@code killed} completes. */
+    /** Runs a request that is interrupted when {@code killed} completes, unless it outlives its client. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
         OperationWrites writes = new OperationWrites();
         RawDocument request = message.body();
@@ -343,8 +343,13 @@ public final class Dispatcher {
                 options,
                 deadline(generic.maxTimeMillis()),
                 started,
-                killed,
+                new CompletableFuture<>(),
                 writes);
+        var _ = killed.thenAccept(reason -> {
+            if (!operation.outlivesClient()) {
+                operation.kill(reason);
+            }
+        });
         Fields fields = authorized.withBody(body);
         if (fields.bool("help", false) && body.find("help") != null) {
             return help(command);

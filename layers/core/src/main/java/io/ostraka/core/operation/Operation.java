@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.bson.BsonString;
 
 /**
- * A running command with its client, deadline, session and concerns. Thread-safe: only its kill signal, write flag and
+ * A running command with its client, deadline, session and concerns. Thread-safe: only its kill signal, flags and
  * statistics are mutable.
  */
 public final class Operation {
@@ -222,6 +222,7 @@ public final class Operation {
     private final AtomicReference<QueryTime> queryTime;
     private final MemoryAccount memory = MemoryAccount.current();
     private final OperationStats examined;
+    private volatile boolean outlivesClient;
 
     public Operation(
             long id,
@@ -461,6 +462,15 @@ public final class Operation {
     /** The writes of this operation and its nested commands. */
     public OperationWrites writes() {
         return writes;
+    }
+
+    /** Sets whether the operation continues after its client disconnects or stops waiting. {@link #kill} still ends it. */
+    public void setOutlivesClient(boolean outlives) {
+        outlivesClient = outlives;
+    }
+
+    public boolean outlivesClient() {
+        return outlivesClient;
     }
 
     /** Makes the next {@link #checkAlive} throw {@code reason}. The first reason is kept. */

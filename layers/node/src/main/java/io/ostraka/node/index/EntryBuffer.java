@@ -62,11 +62,6 @@ final class EntryBuffer {
         return size;
     }
 
-    void clear() {
-        size = 0;
-        count = 0;
-    }
-
     /** Returns the size of the entry at an offset. */
     private int length(int at) {
         return HEADER + Bytes.getInt(entries, at) + Long.BYTES + Bytes.getInt(entries, at + TYPE_BITS_LENGTH);

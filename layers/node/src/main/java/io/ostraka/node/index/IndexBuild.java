@@ -10,100 +10,92 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.Multikey;
-import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.storage.RecordWatch;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds the existing documents to an index that writers already maintain. It scans a segment of the collection without
- * locks, sorts its entries, and passes them to {@link IndexLoader}. A new primary resumes after the last complete
- * segment. Single-use.
+ * Adds the existing documents to indexes that writers already maintain. It scans a segment of the collection once and
+ * without locks, sorts its entries, and passes those of each index to an {@link IndexLoader}. A new primary resumes
+ * after the last complete segment. Single-use.
  */
 @NullMarked
 final class IndexBuild {
-
-    private static final int MAX_RUNS = 32;
-    private static final int RUN_BYTES =
-            (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
-
     private final WriteParts parts;
     private final Namespace namespace;
-    private final int ident;
+    private final List<Integer> idents;
     private final Operation operation;
-
+    private final long[] multikey;
     private long scanned;
-    private long multikey;
     private long done;
     private boolean ended;
 
-    IndexBuild(WriteParts parts, Namespace namespace, int ident, Operation operation) {
+    IndexBuild(WriteParts parts, Namespace namespace, List<Integer> idents, Operation operation) {
         this.parts = parts;
         this.namespace = namespace;
-        this.ident = ident;
+        this.idents = idents;
         this.operation = operation;
+        multikey = new long[idents.size()];
     }
 
     void run() {
         boolean tracked =
                 DataFormat.VERSIONED_PROPOSALS.isAllowedIn(parts.format().getAsInt());
         CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
-        IndexEntry index = IndexWriter.find(collection, ident);
-        scanned = index.scanned();
+        List<IndexEntry> indexes = idents.stream()
+                .map(ident -> IndexWriter.find(collection, ident))
+                .toList();
+        // Loading an entry twice is harmless.
+        scanned = indexes.stream().mapToLong(IndexEntry::scanned).min().orElseThrow();
         while (!ended) {
             try (RecordWatch watch = parts.views().watchRecords(collection);
-                    KeyedRuns runs = new KeyedRuns(parts.spill(), operation::checkAlive)) {
-                EntryBuffer buffer = new EntryBuffer();
-                long entries = scan(buffer, runs);
-                new IndexLoader(parts, namespace, ident, runs.merged(buffer.sorted()), watch, operation)
-                        .run(
-                                entries,
-                                new CatalogChange.AddMultikey(
-                                        collection.ident(),
-                                        ident,
-                                        tracked
-                                                ? Multikey.tracked(index.definition(), index.multikey(), multikey)
-                                                : multikey,
-                                        scanned));
+                    SegmentSorter sorter = new SegmentSorter(
+                            idents.size(), BulkLimits.SORT_BYTES, parts.spill(), operation::checkAlive)) {
+                scanSegment(sorter);
+                for (int i = 0; i < indexes.size(); i++) {
+                    IndexEntry index = indexes.get(i);
+                    long fields =
+                            tracked ? Multikey.tracked(index.definition(), index.multikey(), multikey[i]) : multikey[i];
+                    CatalogChange completion =
+                            new CatalogChange.AddMultikey(collection.ident(), index.ident(), fields, scanned);
+                    long entries = sorter.entries(i);
+                    sorter.drain(
+                            i,
+                            sorted -> new IndexLoader(parts, namespace, index.ident(), sorted, watch, operation)
+                                    .run(entries, completion));
+                }
             }
         }
     }
 
-    /** Scans one segment and returns the number of its entries. */
-    private long scan(EntryBuffer buffer, KeyedRuns runs) {
-        long entries = 0;
+    private void scanSegment(SegmentSorter sorter) {
         long total;
         try (View view = parts.views().open()) {
             total = view.totals(IndexWriter.target(view.catalog(), namespace)).documents();
         }
-        try (KeyScan scan = new KeyScan(parts, namespace, ident, scanned, total, operation)) {
-            while (!ended && !isSegmentFull(buffer, runs)) {
+        try (KeyScan scan = new KeyScan(parts, namespace, idents, scanned, total, operation)) {
+            while (!ended && !sorter.isFull()) {
                 operation.checkAlive();
                 operation
                         .examined()
                         .works(new OperationStats.Work(
                                 "Index Build: scanning collection", Math.min(done, total), total));
                 KeyScan.Slice slice = scan.next();
-                for (EntryBuffer.Entry entry : slice.entries()) {
-                    if (buffer.size() > Math.max(0, RUN_BYTES - entry.size())
-                            && parts.spill().isThere()) {
-                        runs.add(buffer.sorted());
-                        buffer.clear();
+                long began = parts.clock().nanos();
+                for (int i = 0; i < idents.size(); i++) {
+                    KeyScan.IndexEntries found = slice.indexes().get(i);
+                    for (EntryBuffer.Entry entry : found.entries) {
+                        sorter.add(i, entry);
                     }
-                    buffer.add(entry);
+                    multikey[i] |= found.multikey;
                 }
-                entries += slice.entries().size();
-                multikey |= slice.multikey();
                 done += slice.documents();
                 scanned = slice.upTo();
                 ended = slice.last();
+                if (!ended) {
+                    parts.background().pace(began, operation);
+                }
             }
         }
-        return entries;
-    }
-
-    private boolean isSegmentFull(EntryBuffer buffer, KeyedRuns runs) {
-        return parts.spill().isThere()
-                ? runs.size() >= MAX_RUNS || runs.mergeBytes() >= RUN_BYTES
-                : buffer.size() >= RUN_BYTES;
     }
 }

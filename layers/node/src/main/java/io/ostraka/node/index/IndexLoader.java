@@ -18,9 +18,13 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.replication.Fate;
+import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordSet;
 import io.ostraka.storage.RecordWatch;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +42,10 @@ import org.jspecify.annotations.NullMarked;
 final class IndexLoader {
 
     private static final int BATCH_ENTRIES = 10_000;
+
+    /** A client's write can queue behind a whole batch. */
+    private static final int YIELDING_BATCH_ENTRIES = 2_000;
+
     private static final int ENTRY_OVERHEAD_BYTES = 24;
 
     private record Keyed(RecordId id, DocumentKeys keys) {}
@@ -79,6 +87,7 @@ final class IndexLoader {
     void run(long total, CatalogChange completion) {
         boolean last = false;
         while (!last) {
+            long began = parts.clock().nanos();
             operation.checkAlive();
             operation
                     .examined()
@@ -104,6 +113,10 @@ final class IndexLoader {
                 if (!proposed) {
                     locks.close();
                 }
+            }
+            if (!last) {
+                // The batch in flight releases its locks when it commits.
+                parts.background().pace(began, operation);
             }
         }
         awaitInFlight();
@@ -131,7 +144,7 @@ final class IndexLoader {
             }
         }
         if (index.isUnique() && index.hasCurrentKeys()) {
-            checkUnique(collection, locks);
+            checkUnique(collection, index, locks);
         }
         ChangeList changes = parts.changes();
         batch.forEach(each -> changes.index(collection, each.id(), each.keys()));
@@ -139,7 +152,8 @@ final class IndexLoader {
     }
 
     private void takeSorted(CollectionEntry collection, IndexEntry index, LockSet locks) {
-        for (int i = 0; i < BATCH_ENTRIES && hasRoom() && sorted.hasNext(); i++) {
+        int limit = parts.background().isYielding() ? YIELDING_BATCH_ENTRIES : BATCH_ENTRIES;
+        for (int i = 0; i < limit && hasRoom() && sorted.hasNext(); i++) {
             EntryBuffer.Entry entry = EntryBuffer.Entry.of(sorted.next());
             done++;
             if (superseded.contains(entry.record())) {
@@ -185,19 +199,45 @@ final class IndexLoader {
         return batchBytes < WriteLimits.PROPOSAL_BYTES;
     }
 
-    private void checkUnique(CollectionEntry collection, LockSet locks) {
+    /** Orphans may share a key, so the documents of repeated keys are fetched to find their owner. */
+    private void checkUnique(CollectionEntry collection, IndexEntry index, LockSet locks) {
         List<IndexKey> keys = UniqueCheck.toLock(batch.stream().map(Keyed::keys).toList());
+        if (keys.isEmpty()) {
+            return;
+        }
         locks.keys(keys, operation);
         try (View view = parts.views().open();
                 UniqueCheck check = new UniqueCheck(view, collection)) {
-            check.announce(keys);
+            Set<KeyString> repeated =
+                    repeatedKeys(view, index, keys.stream().map(IndexKey::key).toList());
             for (Keyed each : batch) {
-                if (collection.ownership().isEmpty()
-                        || View.owns(
+                if (!Collections.disjoint(repeated, each.keys().keys())
+                        && View.owns(
                                 collection, view.document(collection, each.id()).orElseThrow())) {
                     check.take(each.id(), List.of(each.keys()), List.of());
                 }
             }
         }
+    }
+
+    /** Returns the keys that the batch has twice, or that the index already has for another record. */
+    private Set<KeyString> repeatedKeys(View view, IndexEntry index, List<byte[]> keys) {
+        Set<KeyString> seen = HashSet.newHashSet(keys.size());
+        Set<KeyString> repeated = new HashSet<>();
+        try (KeyLookup stored = view.lookup(index)) {
+            boolean vacant = stored.isEmpty(
+                    Collections.min(keys, Arrays::compareUnsigned), Collections.max(keys, Arrays::compareUnsigned));
+            for (Keyed each : batch) {
+                for (KeyString key : each.keys().keys()) {
+                    if (!seen.add(key)
+                            || (!vacant
+                                    && stored.first(key.bytes())
+                                    && (!stored.record().equals(each.id()) || stored.next()))) {
+                        repeated.add(key);
+                    }
+                }
+            }
+        }
+        return repeated;
     }
 }

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -126,14 +127,16 @@ public final class IndexWriter {
             start.accept(building);
             if (!building.isEmpty()) {
                 parts.proposer().checkDisk();
-            }
-            for (int ident : building) {
-                build(namespace, ident, operation);
+                // A command that only waits for another build, or that builds for $out, ends with its client.
+                operation.setOutlivesClient(operation.command().equals("createIndexes"));
+                new IndexBuild(parts, namespace, building, operation).run();
             }
             finish(namespace, building, operation);
         } catch (RuntimeException | OutOfMemoryError failed) {
             abandon(namespace, building, term);
             throw failed;
+        } finally {
+            operation.setOutlivesClient(false);
         }
     }
 
@@ -268,12 +271,13 @@ public final class IndexWriter {
         new IndexRebuilder(parts, this).rebuildAll(operation);
         Term term = parts.terms().current();
         for (CollectionEntry entry : parts.views().catalog().all()) {
+            resumeTogether(entry, operation);
             for (IndexEntry index : entry.indexes()) {
                 if (!index.isReady() && index.hasCurrentKeys()) {
                     try {
                         build(entry.namespace(), index.ident(), operation);
                         finish(entry.namespace(), List.of(index.ident()), operation);
-                    } catch (io.ostraka.core.error.CommandException | StorageFailure | OutOfMemoryError failed) {
+                    } catch (CommandException | StorageFailure | OutOfMemoryError failed) {
                         LogEvent.log(
                                 LOG.atWarn(),
                                 20_001_383,
@@ -288,8 +292,23 @@ public final class IndexWriter {
         }
     }
 
+    /** Loads several unfinished indexes in one scan. They may be from different commands, so each still ends on its own. */
+    private void resumeTogether(CollectionEntry entry, Operation operation) {
+        List<Integer> idents = entry.indexes().stream()
+                .filter(index -> !index.isReady() && index.hasCurrentKeys())
+                .map(IndexEntry::ident)
+                .toList();
+        if (idents.size() > 1) {
+            try {
+                new IndexBuild(parts, entry.namespace(), idents, operation).run();
+            } catch (CommandException | StorageFailure | OutOfMemoryError failed) {
+                LOG.debug("Resuming the index builds on {} separately", entry.namespace(), failed);
+            }
+        }
+    }
+
     void build(Namespace namespace, int ident, Operation operation) {
-        new IndexBuild(parts, namespace, ident, operation).run();
+        new IndexBuild(parts, namespace, List.of(ident), operation).run();
     }
 
     static CollectionEntry target(Catalog catalog, Namespace namespace) {

@@ -37,32 +37,58 @@ final class KeyScan implements AutoCloseable {
      * @param upTo the record number up to which the scan is complete
      * @param last whether no record follows
      */
-    record Slice(List<EntryBuffer.Entry> entries, long multikey, int documents, long upTo, boolean last) {}
+    record Slice(List<IndexEntries> indexes, int documents, long upTo, boolean last) {}
+
+    /** The part of a slice that belongs to one index. */
+    static final class IndexEntries {
+        final List<EntryBuffer.Entry> entries = new ArrayList<>();
+        long multikey;
+
+        /** Returns the heap size of the added entries. */
+        private long add(DocumentKeys keys, long record) {
+            long bytes = 0;
+            for (KeyString key : keys.keys()) {
+                entries.add(new EntryBuffer.Entry(key, record));
+                bytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
+            }
+            multikey |= keys.multikey();
+            return bytes;
+        }
+    }
 
     private record Task(long to, CompletableFuture<Slice> slice) {}
 
     private static final int SLICE_RECORDS = 8_192;
     private static final int ENTRY_OVERHEAD_BYTES = 64;
-    private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 4);
 
     private final WriteParts parts;
     private final Namespace namespace;
-    private final int ident;
+    private final List<Integer> idents;
     private final Operation operation;
     private final Deque<Task> tasks = new ArrayDeque<>();
     private final Executor executor;
     private final int parallelism;
     private long assigned;
+
+    /** Shrinks when a slice stops early, because the other threads then wait for its remainder. */
+    private int sliceRecords = SLICE_RECORDS;
+
     private volatile boolean closed;
 
     /** Starts after a record number. A collection of few documents is read on the calling thread. */
-    KeyScan(WriteParts parts, Namespace namespace, int ident, long after, long documents, Operation operation) {
+    KeyScan(
+            WriteParts parts,
+            Namespace namespace,
+            List<Integer> idents,
+            long after,
+            long documents,
+            Operation operation) {
         this.parts = parts;
         this.namespace = namespace;
-        this.ident = ident;
+        this.idents = idents;
         this.operation = operation;
         assigned = after;
-        parallelism = documents > SLICE_RECORDS ? THREADS : 1;
+        parallelism = BulkLimits.threads(documents);
         executor = parallelism > 1 ? Thread.ofVirtual().name("index scan")::start : Runnable::run;
     }
 
@@ -74,6 +100,9 @@ final class KeyScan implements AutoCloseable {
         if (!slice.last()) {
             if (slice.upTo() < task.to()) {
                 tasks.addFirst(start(slice.upTo(), task.to()));
+                sliceRecords = Math.max(1, slice.documents() / 2);
+            } else {
+                sliceRecords = Math.min(SLICE_RECORDS, sliceRecords + sliceRecords / 64 + 1);
             }
             assigned = Math.max(assigned, slice.upTo());
             fill();
@@ -91,25 +120,36 @@ final class KeyScan implements AutoCloseable {
 
     private void fill() {
         while (tasks.size() < parallelism) {
-            tasks.addLast(start(assigned, assigned + SLICE_RECORDS));
-            assigned += SLICE_RECORDS;
+            tasks.addLast(start(assigned, assigned + sliceRecords));
+            assigned += sliceRecords;
         }
     }
 
     private Task start(long after, long to) {
         // The keys are charged to the request, whichever thread computes them.
-        Supplier<Slice> read = () -> Cancellation.checkedBy(operation::checkAlive, () -> read(after, to));
+        Supplier<Slice> read = () -> Cancellation.checkedBy(operation::checkAlive, () -> readAndPace(after, to));
         return new Task(
                 to, CompletableFuture.supplyAsync(() -> operation.memory().call(read::get), executor));
+    }
+
+    private Slice readAndPace(long after, long to) {
+        long began = parts.clock().nanos();
+        Slice slice = read(after, to);
+        if (!slice.last() && !closed) {
+            parts.background().pace(began, operation);
+        }
+        return slice;
     }
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */
     private Slice read(long after, long to) {
         try (View view = parts.views().open()) {
             CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
-            IndexEntry index = IndexWriter.find(collection, ident);
-            List<EntryBuffer.Entry> entries = new ArrayList<>();
-            long multikey = 0;
+            List<IndexEntry> indexes = idents.stream()
+                    .map(ident -> IndexWriter.find(collection, ident))
+                    .toList();
+            List<IndexEntries> entries =
+                    indexes.stream().map(_ -> new IndexEntries()).toList();
             long bytes = 0;
             long upTo = after;
             int documents = 0;
@@ -118,26 +158,24 @@ final class KeyScan implements AutoCloseable {
                 while (upTo < to && bytes < WriteLimits.PROPOSAL_BYTES && !closed) {
                     byte[] document = records.next();
                     if (document == null) {
-                        return new Slice(entries, multikey, documents, upTo, true);
+                        return new Slice(entries, documents, upTo, true);
                     }
                     upTo = records.id().number();
                     if (upTo > to) {
-                        return new Slice(entries, multikey, documents, upTo - 1, false);
+                        return new Slice(entries, documents, upTo - 1, false);
                     }
-                    DocumentKeys keys = parts.indexer().keys(index, RawDocument.of(document));
-                    for (KeyString key : keys.keys()) {
-                        entries.add(new EntryBuffer.Entry(key, upTo));
-                        bytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
+                    RawDocument parsed = RawDocument.of(document);
+                    for (int i = 0; i < indexes.size(); i++) {
+                        bytes += entries.get(i).add(parts.indexer().keys(indexes.get(i), parsed), upTo);
                     }
-                    multikey |= keys.multikey();
                     documents++;
                 }
             }
-            return new Slice(entries, multikey, documents, upTo, false);
+            return new Slice(entries, documents, upTo, false);
         }
     }
 
-    /** Waits until the threads have released their snapshots, which takes at most one document. */
+    /** Waits until the threads have released their snapshots, which takes at most one document or one pause. */
     @Override
     public void close() {
         closed = true;

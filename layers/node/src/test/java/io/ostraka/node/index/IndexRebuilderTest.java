@@ -76,6 +76,35 @@ class IndexRebuilderTest {
     }
 
     @Test
+    void aResumedBuildSurvivesTheFailureOfAnother(@TempDir Path directory) {
+        try (TestMember test = new TestMember(directory)) {
+            test.insert(USERS, "{a: 1, b: 1}", "{a: 1, b: [2, 3]}");
+            test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
+                for (String spec : List.of("{key: {a: 1}, name: 'a', unique: true}", "{key: {b: 1}, name: 'b'}")) {
+                    IndexDefinition definition = IndexDefinition.parse(TestMember.document(spec));
+                    changes.catalog(new CatalogChange.PutIndex(
+                            existing.orElseThrow().ident(),
+                            new IndexEntry(term.nextIdent(), definition, IndexEntry.State.BUILDING, 0)));
+                }
+                return true;
+            });
+
+            test.member().indexes().resume(test.operation());
+
+            try (View view = test.member().view()) {
+                Validation found = new Validation(
+                                view,
+                                view.catalog().get(USERS),
+                                test.member().parts().indexer(),
+                                test.operation())
+                        .run();
+                assertThat(found.errors()).isEmpty();
+                assertThat(found.keysPerIndex()).isEqualTo(Map.of("_id_", 2L, "b", 3L));
+            }
+        }
+    }
+
+    @Test
     void anInterruptedBuildResumesAtItsRecordedPosition(@TempDir Path directory) {
         try (TestMember test = new TestMember(directory)) {
             test.insert(USERS, "{a: 1}", "{a: 2}", "{a: 3}");

@@ -186,6 +186,32 @@ class OwnershipTest {
     }
 
     @Test
+    void onlyOwnedDuplicatesFailAUniqueBuild() {
+        test.insert(USERS, "{_id: 1, x: 1, a: 1, b: 1}");
+        var _ = test.member()
+                .mover()
+                .apply(
+                        into(100, 200),
+                        List.of(
+                                new CopiedChange.Put(document("{_id: 2, x: 150, a: 1, b: 1}")),
+                                new CopiedChange.Put(document("{_id: 3, x: 151, a: 2, b: 1}"))),
+                        List.of(),
+                        test.operation());
+        test.insert(USERS, "{_id: 4, x: 2, a: 2, b: 1}");
+        IndexDefinition a = IndexDefinition.parse(document("{key: {a: 1}, name: 'a', unique: true}"));
+        IndexDefinition b = IndexDefinition.parse(document("{key: {b: 1}, name: 'b', unique: true}"));
+
+        assertThatThrownBy(() -> test.member().indexes().create(USERS, List.of(a, b), test.operation()))
+                .hasMessageContaining("index: b dup key");
+        assertThat(test.member()
+                        .indexes()
+                        .create(USERS, List.of(a), test.operation())
+                        .after())
+                .isEqualTo(3);
+        validate();
+    }
+
+    @Test
     void anotherCollectionOfTheNameReceivesNothing() {
         MigrationWriter.Target before = into(100, 200);
         assertThat(test.member().collections().drop(USERS, test.operation())).isTrue();

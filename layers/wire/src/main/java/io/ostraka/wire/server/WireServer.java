@@ -310,7 +310,8 @@ public final class WireServer implements AutoCloseable {
     /** Requests of a client or a process that has gone have nobody to answer to; what they have done stands. */
     private void endOperations(ServerConnection connection) {
         for (Operation operation : parts.operations().all()) {
-            if (operation.client().connectionId() == connection.client().connectionId()) {
+            if (operation.client().connectionId() == connection.client().connectionId()
+                    && !operation.outlivesClient()) {
                 operation.kill(io.ostraka.core.error.ErrorCode.CLIENT_DISCONNECT.because(
                         "The client of the operation disconnected"));
             }

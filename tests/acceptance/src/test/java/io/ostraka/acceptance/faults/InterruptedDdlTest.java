@@ -138,6 +138,33 @@ class InterruptedDdlTest {
     }
 
     @Test
+    void aBuildContinuesAfterItsRouterStopsWaiting() {
+        fill("c", 200, 500);
+        String current = "{currentOp: 1, 'command.createIndexes': 'c', msg: {$exists: true}}";
+        CompletableFuture<Integer> build = begin(
+                BUILD + "}",
+                () -> !deployment
+                        .run("admin", current)
+                        .getList("inprog", Document.class)
+                        .isEmpty());
+        deployment
+                .client()
+                .getDatabase("admin")
+                .aggregate(List.of(
+                        Document.parse("{$currentOp: {localOps: true}}"),
+                        Document.parse("{$match: {'command.createIndexes': 'c'}}")))
+                .forEach(operation -> deployment.run(
+                        "admin",
+                        new Document("killOp", 1)
+                                .append("op", operation.get("opid"))
+                                .toJson()));
+
+        assertThat(build.join()).isIn(11601, 0);
+        nothingIsLeftUnfinished();
+        assertThat(indexes("c")).containsExactly("_id_", "tags");
+    }
+
+    @Test
     void movePrimaryKeepsAnIndexThatIsBeingBuilt() {
         fill("c", 200, 500);
         CompletableFuture<Integer> build = begin(BUILD + "}");
