@@ -61,6 +61,11 @@ public record IndexStore(int ident) {
         return new KeyLookup(this, view);
     }
 
+    /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
+    public Rows sequentialRows(ReadView view) {
+        return view.sequentialRows(Family.INDEX, start(), end());
+    }
+
     public byte[] start() {
         return Keys.ofInt(ident);
     }

@@ -46,6 +46,11 @@ public record RecordStore(int ident) {
         }
     }
 
+    /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
+    public Rows sequentialRows(ReadView view) {
+        return view.sequentialRows(Family.RECORDS, start(), end());
+    }
+
     public byte[] start() {
         return Keys.ofInt(ident);
     }

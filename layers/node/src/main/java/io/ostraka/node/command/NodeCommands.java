@@ -261,7 +261,7 @@ public final class NodeCommands {
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
                 new SplitVectorCommand(reading),
                 update,
-                new ValidateCommand(reading, member.parts().indexer(), member::context),
+                new ValidateCommand(reading, member.parts().indexer(), member::context, member.background()),
                 new ValidateMetadataCommand(member.views())));
         all.add(new ApplyOpsCommand(member.views(), create, List.copyOf(all)));
         return all;

@@ -40,13 +40,16 @@ final class DocumentCompliance implements Consumer<RawDocument> {
     @Override
     public void accept(RawDocument document) {
         if (!matchesValidator(document)) {
-            count++;
-            warnings.add(
+            warn(
                     "Detected one or more documents not compliant with the collection's schema. Find them with {$nor: [validator]}.");
         } else if (checkBson && !conforms(document, false)) {
-            count++;
-            warnings.add("Detected one or more documents in this collection not conformant to BSON specifications.");
+            warn("Detected one or more documents in this collection not conformant to BSON specifications.");
         }
+    }
+
+    private synchronized void warn(String warning) {
+        count++;
+        warnings.add(warning);
     }
 
     private boolean matchesValidator(RawDocument document) {
@@ -86,11 +89,11 @@ final class DocumentCompliance implements Consumer<RawDocument> {
         return !fixedLength || binary.getData().length == UUID_AND_MD5_BYTES;
     }
 
-    long count() {
+    synchronized long count() {
         return count;
     }
 
-    List<String> warnings() {
+    synchronized List<String> warnings() {
         return List.copyOf(warnings);
     }
 }

@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.IndexEntry;
@@ -28,12 +29,15 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
     private final Indexer indexer;
     private final QueryContexts contexts;
     private final SnapshotOpener reading;
+    private final BackgroundScheduler background;
 
-    public ValidateCommand(SnapshotOpener reading, Indexer indexer, QueryContexts contexts) {
+    public ValidateCommand(
+            SnapshotOpener reading, Indexer indexer, QueryContexts contexts, BackgroundScheduler background) {
         super(DiagnosticSpecs.VALIDATE.withParser(ValidateCommand::parseRequest));
         this.reading = reading;
         this.indexer = indexer;
         this.contexts = contexts;
+        this.background = background;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -57,6 +61,7 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
                     new DocumentCompliance(entry, contexts.create(operation::checkAlive), request.checkBson());
             Validation found = new Validation(opened.view(), entry, indexer, operation)
                     .inspecting(compliance)
+                    .pacedBy(background)
                     .run();
             RawBuilder reply = new RawBuilder()
                     .put("ns", namespace.toString())

@@ -1,54 +1,43 @@
 package io.ostraka.node.command.maintenance;
 
-import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.MessageJson;
-import io.ostraka.core.key.KeyString;
-import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.view.Lookup;
+import io.ostraka.node.index.BulkLimits;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.index.IndexKeys;
-import io.ostraka.query.index.Multikey;
-import io.ostraka.storage.Family;
-import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
 
-/** Compares a collection's indexes and counters with its records in one snapshot. Single use. */
+/**
+ * Compares a collection's indexes and counters with its records in one snapshot. Records and indexes are read in order
+ * and in parallel. Keys are looked up only for the record ranges whose hashes differ from an index's. Single use.
+ */
 public final class Validation {
-    private static final int MAX_ERRORS = 100;
-    private static final int MAX_ERROR_LENGTH = 2_000;
 
     private final View view;
     private final ReadableCollection collection;
     private final Indexer indexer;
     private final Operation operation;
-    private final List<String> errors = new ArrayList<>();
+    private final Findings findings = new Findings();
+    private final List<RecordCheck> recordChecks = new ArrayList<>();
+    private final List<IndexCheck> indexChecks = new ArrayList<>();
     private final Map<String, Long> keysPerIndex = new HashMap<>();
     private Consumer<RawDocument> inspection = _ -> {};
-    private final Set<String> invalidIndexes = new HashSet<>();
+    private BackgroundScheduler background;
     private long malformed;
     private long records;
     private long missing;
@@ -59,6 +48,7 @@ public final class Validation {
         this.collection = collection;
         this.indexer = indexer;
         this.operation = operation;
+        background = new BackgroundScheduler(operation.deadline().clock());
     }
 
     /** Runs all checks. The accessors then return the findings. */
@@ -66,12 +56,20 @@ public final class Validation {
         try {
             view.shown(collection).ifPresentOrElse(this::scanGenerated, this::scan);
         } catch (StorageFailure e) {
-            errors.addFirst("Storage is damaged: " + e.getMessage());
+            findings.report("Storage is damaged: " + e.getMessage());
+            collectRecordFindings();
+            indexChecks.forEach(check -> findings.addAll(check.findings));
         }
         return this;
     }
 
-    /** Also passes each well-formed document to a check of the caller. */
+    /** Yields to the clients of a member. */
+    public Validation pacedBy(BackgroundScheduler scheduler) {
+        background = scheduler;
+        return this;
+    }
+
+    /** Also passes each well-formed document to a thread-safe check of the caller. */
     public Validation inspecting(Consumer<RawDocument> check) {
         inspection = check;
         return this;
@@ -102,112 +100,89 @@ public final class Validation {
     }
 
     private void scan() {
-        Map<String, Long> expected = new HashMap<>();
-        DocumentSum all = DocumentSum.NONE;
-        DocumentSum unowned = DocumentSum.NONE;
-        try (Rows rows = view.records(collection)) {
-            for (boolean on = rows.first(); on; on = rows.next()) {
-                operation.checkAlive();
-                RecordId id = RecordStore.recordId(rows.key());
-                byte[] bytes = rows.value();
-                records++;
-                try {
-                    int unused = BsonCheck.document(bytes, 0, bytes.length);
-                } catch (CommandException e) {
-                    malformed++;
-                    report("Record " + id + " is not valid BSON: " + e.getMessage());
-                    continue;
-                }
-                RawDocument document = RawDocument.of(bytes);
-                inspection.accept(document);
-                DocumentSum one = DocumentSum.of(document);
-                all = all.plus(one);
-                if (!View.owns(collection, document)) {
-                    unowned = unowned.plus(one);
-                }
-                for (IndexEntry index : collection.indexes()) {
-                    if (index.isReady()) {
-                        expected.merge(index.name(), keysOf(index, id, document), Long::sum);
-                    }
-                }
-            }
-        }
-        for (IndexEntry index : collection.indexes()) {
-            if (index.isReady()) {
-                compare(index, expected.getOrDefault(index.name(), 0L));
-            }
-        }
-        Totals found = new Totals(all, unowned);
         Totals kept = view.totals(collection);
+        List<IndexEntry> indexes =
+                collection.indexes().stream().filter(IndexEntry::isReady).toList();
+        RecordCheck.Scope scope =
+                new RecordCheck.Scope(view, collection, indexes, indexer, RecordRanges.of(view, collection));
+        scanAll(scope, kept.documents());
+        findMissingEntries(scope);
+        collectRecordFindings();
+        for (int i = 0; i < indexes.size(); i++) {
+            collectIndexFindings(indexes.get(i), i);
+        }
+        Totals found = new Totals(
+                recordChecks.stream().map(check -> check.all).reduce(DocumentSum.NONE, DocumentSum::plus),
+                recordChecks.stream().map(check -> check.unowned).reduce(DocumentSum.NONE, DocumentSum::plus));
         if (!found.equals(kept)) {
-            report("Collection statistics report " + describe(kept) + ", but the scan found " + describe(found));
+            findings.report(
+                    "Collection statistics report " + describe(kept) + ", but the scan found " + describe(found));
         }
     }
 
-    private long keysOf(IndexEntry index, RecordId id, RawDocument document) {
-        IndexKeys.Keys keys = indexer.compiled(index).of(document);
-        IndexStore store = new IndexStore(index.ident());
-        for (KeyString key : keys.keys()) {
-            if (view.store().get(Family.INDEX, store.key(key.bytes(), id)) == null) {
-                missing++;
-                report(index, "record " + id + " has no entry in the index " + index.name());
-            }
+    private void scanAll(RecordCheck.Scope scope, long documents) {
+        List<Consumer<ScanWorkers.Worker>> scans = new ArrayList<>();
+        // An index is one long scan, so the indexes start first.
+        for (IndexEntry index : scope.indexes()) {
+            IndexCheck check = new IndexCheck(view, collection, index, scope.ranges());
+            indexChecks.add(check);
+            scans.add(worker -> check.run(worker, documents));
         }
-        if (Multikey.missing(index.definition(), index.multikey(), keys.multikey()) != 0) {
-            report(index, "record " + id + " has an array, but index " + index.name() + " is not marked multikey");
+        for (int range = 0; range < scope.ranges().count(); range++) {
+            RecordCheck check = new RecordCheck(scope, range, new BitSet());
+            recordChecks.add(check);
+            scans.add(worker -> check.run(worker, inspection));
         }
-        return keys.keys().size();
+        new ScanWorkers(
+                        operation,
+                        background,
+                        "Validate: scanning documents and index entries",
+                        documents * (1 + indexChecks.size()))
+                .run(scans, BulkLimits.threads(documents));
     }
 
-    private void compare(IndexEntry index, long expected) {
-        long found = 0;
-        byte[] previous = null;
-        try (Rows rows = view.entries(index)) {
-            for (boolean on = rows.first(); on; on = rows.next()) {
-                found++;
-                operation.checkAlive();
-                if (index.isUnique()
-                        && (!index.definition().isId() || Lookup.isUnique(collection))
-                        && isOwned(rows.key())) {
-                    byte[] key = IndexStore.keyString(rows.key());
-                    if (previous != null && Arrays.equals(key, IndexStore.keyString(previous))) {
-                        report(
-                                index,
-                                "Unique index " + index.name() + " has a duplicate key in records "
-                                        + IndexStore.recordId(previous) + " and " + IndexStore.recordId(rows.key())
-                                        + ": "
-                                        + MessageJson.of(new BsonDocument(
-                                                "key",
-                                                new BsonArray(new KeyString(key, rows.value())
-                                                        .decode(index.definition()
-                                                                .descending())))));
-                    }
-                    previous = rows.key();
-                }
+    private void findMissingEntries(RecordCheck.Scope scope) {
+        List<Consumer<ScanWorkers.Worker>> scans = new ArrayList<>();
+        long documents = 0;
+        for (int range = 0; range < recordChecks.size(); range++) {
+            RecordCheck first = recordChecks.get(range);
+            BitSet suspects = new BitSet();
+            for (int i = 0; i < indexChecks.size(); i++) {
+                suspects.set(i, first.hashes[i] != indexChecks.get(i).hashOf(range));
+            }
+            if (!suspects.isEmpty()) {
+                RecordCheck second = new RecordCheck(scope, range, suspects);
+                recordChecks.set(range, second);
+                scans.add(worker -> second.run(worker, _ -> {}));
+                documents += first.records();
             }
         }
+        if (!scans.isEmpty()) {
+            new ScanWorkers(operation, background, "Validate: finding missing index entries", documents)
+                    .run(scans, BulkLimits.threads(documents));
+        }
+    }
+
+    private void collectRecordFindings() {
+        for (RecordCheck check : recordChecks) {
+            findings.addAll(check.findings);
+            records += check.records();
+            malformed += check.malformed;
+            missing += check.missing;
+        }
+    }
+
+    private void collectIndexFindings(IndexEntry index, int position) {
+        findings.addAll(indexChecks.get(position).findings);
+        long found = indexChecks.get(position).entries();
+        long expected = recordChecks.stream()
+                .mapToLong(check -> check.keyCounts[position])
+                .sum();
         keysPerIndex.put(index.name(), found);
         if (found > expected) {
             extra += found - expected;
-            report(index, "the index " + index.name() + " has " + found + " entries for " + expected + " keys");
-        }
-    }
-
-    private boolean isOwned(byte[] entry) {
-        return collection.ownership().isEmpty()
-                || view.document(collection, IndexStore.recordId(entry))
-                        .filter(document -> View.owns(collection, document))
-                        .isPresent();
-    }
-
-    private void report(IndexEntry index, String error) {
-        invalidIndexes.add(index.name());
-        report(error);
-    }
-
-    private void report(String error) {
-        if (errors.size() < MAX_ERRORS) {
-            errors.add(error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
+            findings.report(
+                    index, "the index " + index.name() + " has " + found + " entries for " + expected + " keys");
         }
     }
 
@@ -217,15 +192,15 @@ public final class Validation {
     }
 
     public boolean isValid(IndexEntry index) {
-        return !invalidIndexes.contains(index.name());
+        return findings.isValid(index);
     }
 
     public boolean isValid() {
-        return errors.isEmpty();
+        return errors().isEmpty();
     }
 
     public List<String> errors() {
-        return List.copyOf(errors);
+        return findings.errors();
     }
 
     public long records() {
