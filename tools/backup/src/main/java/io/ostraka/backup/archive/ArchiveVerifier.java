@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,9 +44,25 @@ public final class ArchiveVerifier {
 
     /** Checks what a restore to {@code time} needs, so that later damage does not prevent an earlier restore. */
     public void verify(Manifest manifest, List<Manifest.Part> parts, BsonTimestamp time) {
+        verify(manifest, parts, time, _ -> true);
+    }
+
+    /** Checks a backup's logs, the sizes of its files, and the contents of some. */
+    public void spotCheck(Manifest manifest, UUID seed) {
+        SpotCheck check = new SpotCheck(
+                manifest.files().stream().mapToLong(StoredFile::size).sum(), seed);
+        verify(
+                manifest,
+                manifest.parts(),
+                manifest.range().last(),
+                file -> check.includes(file) || archive.path(file).toFile().length() != file.size());
+    }
+
+    private void verify(
+            Manifest manifest, List<Manifest.Part> parts, BsonTimestamp time, Predicate<StoredFile> chosen) {
         List<StoredFile> files = parts.stream()
                 .flatMap(part -> part.checkpoint().files().stream())
-                .filter(file -> !intact.contains(file))
+                .filter(file -> !intact.contains(file) && chosen.test(file))
                 .toList();
         reporter.begin(
                 "Verifying backup " + manifest.directory().getFileName(),
@@ -70,7 +88,8 @@ public final class ArchiveVerifier {
             throw new BackupException("The backup is damaged: " + path + " is missing");
         }
         if (Files.size(path) != file.size() || StoredFile.checksum(path) != file.crc()) {
-            throw new BackupException(path + " is damaged: checksum mismatch");
+            throw new BackupException(
+                    path + " is damaged: checksum mismatch. Delete it, so that later backups do not reuse it");
         }
         intact.add(file);
         reporter.advance(file.size());

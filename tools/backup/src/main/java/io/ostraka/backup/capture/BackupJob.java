@@ -135,7 +135,7 @@ public final class BackupJob {
             Manifest last = earlier.getLast();
             try {
                 new ArchiveVerifier(archive, reporter)
-                        .verify(last, last.parts(), last.range().last());
+                        .spotCheck(last, Ids.system().uuid());
             } catch (BackupException e) {
                 reporter.warn(e.getMessage() + ". Taking a new backup.");
                 return;

@@ -6,6 +6,7 @@ import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.Parallel;
 import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.archive.SpotCheck;
 import io.ostraka.backup.archive.StoredFile;
 import io.ostraka.command.spec.BackupSpecs;
 import io.ostraka.core.error.ErrorCode;
@@ -60,8 +61,8 @@ final class CheckpointCopier {
         this.archive = archive;
         this.reporter = reporter;
         this.lease = lease;
-        for (Path file :
-                Directories.list(archive.files(), "\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}\\.\\p{XDigit}+")) {
+        for (Path file : Directories.list(
+                archive.files(), "\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}\\.\\p{XDigit}{1,8}")) {
             existing.put(UUID.fromString(String.valueOf(file.getFileName()).split("\\.", -1)[0]), file);
         }
     }
@@ -76,9 +77,11 @@ final class CheckpointCopier {
             BsonDocument reply = deployment.run(shard, Deployment.command(BackupSpecs.CHECKPOINT, lease));
             List<BsonDocument> listed =
                     reply.getArray("files").stream().map(BsonValue::asDocument).toList();
-            reporter.expect(listed.stream()
+            long bytes = listed.stream()
                     .mapToLong(file -> file.getNumber("size").longValue())
-                    .sum());
+                    .sum();
+            reporter.expect(bytes);
+            SpotCheck check = new SpotCheck(bytes, lease);
             Queue<StoredFile> files = new ConcurrentLinkedQueue<>();
             try {
                 Parallel.forEach(
@@ -89,7 +92,8 @@ final class CheckpointCopier {
                                 file.getString("name").getValue(),
                                 file.getString("path", new BsonString("")).getValue(),
                                 file.getBinary("id").asUuid(),
-                                file.getNumber("size").longValue())));
+                                file.getNumber("size").longValue(),
+                                check)));
             } catch (MongoException e) {
                 if (attempt == MAX_ATTEMPTS || !Deployment.is(e, ErrorCode.NO_SUCH_KEY)) {
                     throw e;
@@ -104,11 +108,13 @@ final class CheckpointCopier {
         }
     }
 
-    private StoredFile store(String shard, String name, String serverPath, UUID id, long size) throws IOException {
+    private StoredFile store(String shard, String name, String serverPath, UUID id, long size, SpotCheck check)
+            throws IOException {
         Path known = existing.get(id);
         if (known != null) {
-            StoredFile file = new StoredFile(name, id, size, StoredFile.checksum(known));
-            if (Files.size(known) == size && archive.path(file).equals(known)) {
+            long crc = Long.parseLong(String.valueOf(known.getFileName()).split("\\.", -1)[1], 16);
+            StoredFile file = new StoredFile(name, id, size, crc);
+            if (Files.size(known) == size && (!check.includes(file) || StoredFile.checksum(known) == crc)) {
                 reporter.advance(size);
                 return file;
             }
