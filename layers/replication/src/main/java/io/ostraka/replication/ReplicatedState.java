@@ -30,14 +30,14 @@ public interface ReplicatedState {
      */
     void moveTo(LogPosition position);
 
-    /**
-     * Does most of the work of the next {@link #save}, during which no entry is applied. Unlike the other methods, it runs
-     * concurrently with them.
-     */
-    default void prepareSave() {}
+    /** Makes all applied entries durable without the log. Runs concurrently with the other methods. */
+    void flush();
 
-    /** Writes all of it, with its position, to a folder that does not exist yet. */
-    void save(Path folder);
+    /**
+     * Writes a checkpoint to a directory that does not exist yet, and returns its position. It contains at least the entries
+     * that were applied before the call. Runs concurrently with the other methods.
+     */
+    LogPosition save(Path folder);
 
     /** Whether the disk has room for an ordinary batch and {@code extraBytes}. Runs concurrently with the other methods, and does not block. */
     default boolean hasRoom(long extraBytes) {

@@ -56,7 +56,10 @@ class LocalGroupTest {
         }
 
         @Override
-        public void save(Path folder) {
+        public void flush() {}
+
+        @Override
+        public LogPosition save(Path folder) {
             throw new AssertionError("a group of one has no other member to save for");
         }
 

@@ -40,12 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
-    /** Memtables of this size are flushed in about 50 ms. */
-    private static final long BACKLOG_BYTES = 12 << 20;
-
-    /** Each pass adds a level 0 file, and leaves what was written meanwhile. */
-    private static final int BACKLOG_PASSES = 3;
-
     private final Path folder;
     private final StorageResources resources;
     private final WriteOptions synced = new WriteOptions().setSync(true);
@@ -304,13 +298,6 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Flushes large memtables while writes continue, so that a checkpoint taken next has little to wait for. */
-    public void flushBacklog() {
-        for (int pass = 0; pass < BACKLOG_PASSES && property("cur-size-all-mem-tables") > BACKLOG_BYTES; pass++) {
-            flush();
-        }
-    }
-
     /** Writes a range of keys anew without what was deleted. Ends early where this is closed meanwhile. */
     void compact(Family family, byte[] from, byte[] to, Runnable checkCanceled) {
         use.readLock().lock();
@@ -412,7 +399,9 @@ public final class Engine implements AutoCloseable {
 
     public StorageFailure fail(String operation, Exception cause) {
         failure = new StorageFailure(operation, cause);
-        StoreIntegrity.recordFailure(folder);
+        if (failure.isDamage()) {
+            StoreIntegrity.recordDamage(folder, String.valueOf(failure.getMessage()));
+        }
         return failure;
     }
 

@@ -8,7 +8,6 @@ import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +39,7 @@ public final class StoreFiles {
     private final AtomicLong compactingBytes = new AtomicLong();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
+    private final TableSizes tableSizes = new TableSizes();
     private final Object recording = new Object();
 
     /** Shared by manual compactions and flushes, which RocksDB's pause does not exclude. */
@@ -162,13 +162,9 @@ public final class StoreFiles {
      */
     public void verifyTable(Path file) throws IOException {
         TableFiles.verifyUnmapped(file);
-        String name = "/" + file.getFileName();
         // A resync reuses file names, so it must not replace the store between reading the two sizes.
         boolean replaced = engine.withStore(
-                "verify a table file",
-                store -> store.database().getLiveFilesMetaData().stream()
-                        .anyMatch(table -> table.fileName().equals(name)
-                                && table.size() != file.toFile().length()));
+                "verify a table file", store -> tableSizes.differs(store.database(), directory(), file));
         if (replaced) {
             throw new IOException("its size differs from the size in the manifest");
         }
@@ -198,12 +194,6 @@ public final class StoreFiles {
         if (damage.isPresent()) {
             throw damage.get();
         }
-    }
-
-    /** Whether a checkpoint's file is a table that the store no longer shares. */
-    public boolean isObsoleteTable(Path file) {
-        return TableFiles.isTable(file.toString())
-                && !Files.exists(directory().resolve(String.valueOf(file.getFileName())));
     }
 
     /** Returns the most disk space that flushing the memtables can take. */

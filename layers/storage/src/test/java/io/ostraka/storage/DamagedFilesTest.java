@@ -96,4 +96,20 @@ class DamagedFilesTest {
                 .hasMessageContaining(folder.toString());
         assertThat(file("\\d+\\.sst")).exists();
     }
+
+    @Test
+    void aLargeStoreIsVerifiedAtStartupOnlyAfterAFailureThatDamageCaused() throws IOException {
+        Path table = file("\\d+\\.sst");
+        flip(table, 100);
+        resources.close();
+        resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(1));
+        try (Engine engine = open()) {
+            var _ = engine.fail("Cannot write", new IOException("No space left on device"));
+        }
+        try (Engine engine = open()) {
+            assertThatThrownBy(() -> engine.compact(Family.RECORDS, STORE.start(), STORE.end(), () -> {}))
+                    .isInstanceOf(StorageFailure.class);
+        }
+        assertThatThrownBy(this::open).hasMessageContaining(table.toString());
+    }
 }

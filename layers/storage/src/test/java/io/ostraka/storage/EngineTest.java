@@ -303,15 +303,4 @@ class EngineTest {
         assertThat(engine.property("num-running-compactions")).isZero();
         assertThat(Directories.list(folder.resolve("db"), ".*\\.sst")).isEqualTo(files);
     }
-
-    @Test
-    void onlyALargeBacklogIsFlushed() {
-        put(new RecordStore(1), 1, "small");
-        engine.flushBacklog();
-        assertThat(engine.property("num-entries-active-mem-table")).isEqualTo(1);
-        put(new RecordStore(1), 2, "x".repeat(15 << 20));
-        engine.flushBacklog();
-        assertThat(engine.property("num-entries-active-mem-table")).isZero();
-        assertThat(engine.property("num-immutable-mem-table")).isZero();
-    }
 }

@@ -310,8 +310,8 @@ public final class MemberProcess implements AutoCloseable {
                 Parameters.Parameter.atStartup("strictStandalone", strictStandalone),
                 Parameters.Parameter.number(
                         "scrubMegabytesPerSecond",
-                        Scrubber.DEFAULT_MEGABYTES_PER_SECOND,
-                        0,
+                        Scrubber.AUTOMATIC_RATE,
+                        Scrubber.AUTOMATIC_RATE,
                         10_000,
                         member.scrubber()::setMegabytesPerSecond),
                 Parameters.Parameter.number(

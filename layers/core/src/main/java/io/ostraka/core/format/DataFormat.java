@@ -41,6 +41,8 @@ public enum DataFormat {
     WRAPPED_AND_BORDER_LOCATIONS(7),
     /** Members read priorities from the configuration. An earlier release becomes primary unless its priority in Ratis is 0. */
     EQUAL_RAFT_PRIORITIES(7),
+    /** The Raft log continues from the flushed store. Earlier releases need a checkpoint before it. */
+    FLUSHED_LOG_BASE(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
     INERT_INDEX_OPTIONS(7);
 

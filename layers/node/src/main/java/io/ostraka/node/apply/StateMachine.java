@@ -10,6 +10,7 @@ import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.storage.Batch;
+import io.ostraka.storage.CheckpointReader;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.ReadView;
@@ -289,13 +290,17 @@ public final class StateMachine implements ReplicatedState {
     }
 
     @Override
-    public void prepareSave() {
-        engine.flushBacklog();
+    public void flush() {
+        engine.flush();
+        engine.files().recordManifest();
     }
 
     @Override
-    public void save(Path folder) {
+    public LogPosition save(Path folder) {
         engine.sealedCheckpoint(folder);
+        return CheckpointReader.metadata(folder, MetaRows.positionKey())
+                .map(row -> MetaRows.Position.decode(row).position())
+                .orElseGet(() -> LogPosition.start(applied().incarnation()));
     }
 
     @Override

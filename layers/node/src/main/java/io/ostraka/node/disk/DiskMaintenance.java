@@ -35,10 +35,9 @@ public final class DiskMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
     private static final long PLAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long REPLICATION_TIMEOUT_MILLIS = 5_000;
+    private static final long TRUNCATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Less than this is not worth a flush or a checkpoint. */
+    /** Less than this is not worth a flush. */
     private static final long MIN_BYTES = 8 << 20;
 
     private final Engine engine;
@@ -54,7 +53,7 @@ public final class DiskMaintenance implements AutoCloseable {
     private final ExecutorService worker = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("disk-maintenance").factory());
     private long plannedNanos;
-    private long checkpointNanos;
+    private long truncationNanos;
     private volatile boolean wasLow;
 
     public DiskMaintenance(
@@ -72,10 +71,10 @@ public final class DiskMaintenance implements AutoCloseable {
         this.monitor = monitor;
         this.clock = clock;
         reclaimer = new SpaceReclaimer(engine, machine, views, clock);
-        scrubber = new Scrubber(engine.files(), machine, set::raft, clock);
+        scrubber = new Scrubber(engine.files(), set::raft, set.background(), clock);
         operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
         plannedNanos = clock.nanos();
-        checkpointNanos = plannedNanos;
+        truncationNanos = plannedNanos;
     }
 
     public Scrubber scrubber() {
@@ -159,29 +158,21 @@ public final class DiskMaintenance implements AutoCloseable {
         }
         Optional<RaftGroup> raft = set.raft();
         if (raft.isPresent()) {
-            renewCheckpoint(raft.get(), low);
+            freeLogSpace(raft.get(), low);
         }
     }
 
-    /** A Raft checkpoint keeps the table files of its time on disk, and the log after it. */
-    private void renewCheckpoint(RaftGroup raft, boolean low) throws IOException {
+    private void freeLogSpace(RaftGroup raft, boolean low) throws IOException {
         raft.files().setDiskLow(low);
-        boolean due = clock.nanos() - checkpointNanos >= CHECKPOINT_INTERVAL_NANOS;
-        if (!due && !low) {
+        if (low && monitor.status().freeBytes() < engine.files().flushBytes() + MIN_BYTES) {
             return;
         }
-        long held = size(raft.files().checkpointFiles().stream().filter(engine.files()::isObsoleteTable))
-                + (low && due ? size(raft.files().excessSegments().stream()) : 0);
-        if (held < MIN_BYTES || monitor.status().freeBytes() < engine.files().flushBytes() + MIN_BYTES) {
-            return;
-        }
-        Operation bounded = operation.task("checkpoint", Deadline.in(clock, REPLICATION_TIMEOUT_MILLIS));
-        if (raft.log().isCheckpointCurrent()) {
-            set.askForNoop(bounded); // Each checkpoint needs a log position of its own.
-        } else {
-            checkpointNanos = clock.nanos();
-            machine.prepareSave();
-            var _ = bounded.await(raft.log().save());
+        raft.log().deleteUnusedCheckpoints();
+        if (low
+                && clock.nanos() - truncationNanos >= TRUNCATION_INTERVAL_NANOS
+                && (raft.log().holdsCheckpoint() || size(raft.files().excessSegments().stream()) >= MIN_BYTES)
+                && raft.log().startTruncation()) {
+            truncationNanos = clock.nanos();
         }
     }
 

@@ -138,6 +138,7 @@ public final class Member implements AutoCloseable {
                 machine,
                 () -> folder.stamp().format(),
                 disk,
+                background,
                 views,
                 clock,
                 settings.clock(),

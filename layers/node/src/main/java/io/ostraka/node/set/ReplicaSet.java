@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -68,6 +69,7 @@ public final class ReplicaSet {
             StateMachine machine,
             IntSupplier stampedFormat,
             DiskAdmission disk,
+            BackgroundScheduler background,
             Views views,
             HybridClock time,
             Clock clock,
@@ -209,8 +211,19 @@ public final class ReplicaSet {
                         .map(known -> known.priority(member))
                         .orElse(1.0),
                 parts.opening().limits(),
+                parts.stampedFormat(),
+                parts.background(),
                 parts.clock(),
                 parts.ids());
+    }
+
+    public BackgroundScheduler background() {
+        return parts.background();
+    }
+
+    /** Returns the progress of the checkpoint that this member is sending to another, given that member's status. */
+    public Optional<BsonDocument> syncProgress(String host, BsonDocument status) {
+        return raft().flatMap(raft -> raft.log().syncProgress(new MemberProbe(host, status).id()));
     }
 
     /** Called once, when writing is possible and before anything else. */

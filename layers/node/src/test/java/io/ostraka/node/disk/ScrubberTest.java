@@ -3,6 +3,7 @@ package io.ostraka.node.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
@@ -23,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class ScrubberTest {
     @Test
-    @SuppressWarnings("NullAway") // The replicated state is used only with a Raft log.
     void aResyncDuringAPassIsNotReportedAsDamage(@TempDir Path root) throws IOException {
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 Engine source = Engine.open(root.resolve("source"), resources);
                 Engine engine = Engine.open(root.resolve("db"), resources)) {
             writeTables(source, 1_000);
             writeTables(engine, 2 << 20);
-            Scrubber scrubber = new Scrubber(engine.files(), null, Optional::empty, Clock.SYSTEM);
+            Scrubber scrubber =
+                    new Scrubber(engine.files(), Optional::empty, new BackgroundScheduler(Clock.SYSTEM), Clock.SYSTEM);
             scrubber.setMegabytesPerSecond(1);
             stepUntilNonzero(scrubber, "verifiedBytes");
             source.sealedCheckpoint(root.resolve("checkpoint"));

@@ -2,8 +2,6 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,8 +15,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChu
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.storage.FileInfo;
-import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,26 +27,20 @@ final class CheckpointSender {
     private final PipelinedAppender appender;
     private final FollowerChannel channel;
     private final RaftContext context;
-    private final SnapshotInfo checkpoint;
-    private final Path group;
+    private final OutgoingCheckpoint checkpoint;
     private final String transfer;
     private final Deque<CompletableFuture<byte[]>> inFlight = new ArrayDeque<>();
+    private long unsentBytes;
     private boolean started;
     private boolean needless;
 
     CheckpointSender(
-            PipelinedAppender appender, FollowerChannel channel, RaftContext context, SnapshotInfo checkpoint) {
+            PipelinedAppender appender, FollowerChannel channel, RaftContext context, OutgoingCheckpoint checkpoint) {
         this.appender = appender;
         this.channel = channel;
         this.context = context;
         this.checkpoint = checkpoint;
         transfer = context.ids().uuid().toString();
-        group = appender.getServer()
-                .getRaftStorage()
-                .getStorageDir()
-                .getRoot()
-                .toPath()
-                .toAbsolutePath();
     }
 
     void send() throws IOException {
@@ -68,51 +58,20 @@ final class CheckpointSender {
             throw e;
         }
         if (!needless) {
-            appender.getFollower().setSnapshotIndex(checkpoint.getIndex());
+            appender.getFollower().setSnapshotIndex(checkpoint.at().getIndex());
             appender.getServer().getRaftServerMetrics().onSnapshotInstalled();
         } else {
-            appender.getFollower().setNextIndex(checkpoint.getIndex() + 1);
+            appender.getFollower().setNextIndex(checkpoint.at().getIndex() + 1);
         }
-        appender.getFollower().setAttemptedToInstallSnapshot();
-        appender.triggerHeartbeat();
-    }
-
-    /** Reads from the checkpoint. A failure requests another checkpoint, unless a newer one has replaced this one. */
-    private <T> T read(CheckedSupplier<T, IOException> reader) throws IOException {
-        try {
-            return reader.get();
-        } catch (IOException e) {
-            if (checkpoint.equals(appender.getServer().getStateMachine().getLatestSnapshot())) {
-                context.renewal().request(String.valueOf(e.getMessage()));
-            }
-            throw e;
-        }
-    }
-
-    /** Ratis sends as many bytes as a file had when the checkpoint was listed. */
-    private static void checkSize(FileInfo file) throws IOException {
-        if (Files.notExists(file.getPath())) {
-            throw new IOException(file.getPath() + " is missing");
-        }
-        long size = Files.size(file.getPath());
-        if (size != file.getFileSize()) {
-            throw new IOException(file.getPath() + " has " + size + " bytes instead of " + file.getFileSize());
-        }
-    }
-
-    private SnapshotChunkProto nextVerified(CheckpointChunks chunks) throws IOException {
-        SnapshotChunkProto chunk = chunks.next();
-        context.files().verifyOutgoing(chunk);
-        return chunk;
     }
 
     private void sendFiles() throws IOException {
-        InstallSnapshotRequestProto tables = read(this::listTables);
+        InstallSnapshotRequestProto tables = listTables();
         Set<String> kept = resume(tables);
-        List<FileInfo> files = checkpoint.getFiles().stream()
+        List<FileInfo> files = checkpoint.files().stream()
                 .filter(file -> !kept.contains(name(file)))
                 .toList();
-        try (var chunks = new CheckpointChunks(transfer, checkpoint.getTermIndex(), files, group)) {
+        try (var chunks = new CheckpointChunks(transfer, checkpoint.at(), files, context.state())) {
             sendChunks(chunks, tables, kept);
         }
     }
@@ -120,10 +79,14 @@ final class CheckpointSender {
     private void sendChunks(CheckpointChunks chunks, InstallSnapshotRequestProto tables, Set<String> kept)
             throws IOException {
         while (chunks.hasNext()) {
-            SnapshotChunkProto chunk = read(() -> nextVerified(chunks));
+            if (appender.getPrevious(checkpoint.at().getIndex() + 1) == null) {
+                throw new IOException("The log after the checkpoint has been truncated");
+            }
+            long began = context.clock().nanos();
+            SnapshotChunkProto chunk = chunks.next();
             // A notification has the same header, term and configuration. The chunk replaces its body.
             InstallSnapshotRequestProto request =
-                    appender.newInstallSnapshotNotificationRequest(checkpoint.getTermIndex()).toBuilder()
+                    appender.newInstallSnapshotNotificationRequest(checkpoint.at()).toBuilder()
                             .setSnapshotChunk(chunk)
                             .build();
             channel.window().await();
@@ -142,24 +105,18 @@ final class CheckpointSender {
                 throw new IOException("The follower has discarded tables of the checkpoint");
             }
             inFlight.add(send(RaftMessages.SNAPSHOT, request));
+            unsentBytes = chunks.remainingBytes();
+            context.background().pace(began);
         }
         receive(true);
     }
 
     private String name(FileInfo file) {
-        return group.relativize(file.getPath().toAbsolutePath()).toString();
+        return OutgoingCheckpoint.remotePath(checkpoint.at(), file.getPath()).toString();
     }
 
-    private InstallSnapshotRequestProto listTables() throws IOException {
-        SnapshotChunkProto.Builder list = SnapshotChunkProto.newBuilder().setRequestId(transfer);
-        for (FileInfo file : checkpoint.getFiles()) {
-            checkSize(file);
-            if (IncomingCheckpoint.isTable(file.getPath())) {
-                list.addFileChunks(FileChunkProto.newBuilder()
-                        .setFilename(name(file))
-                        .setFileDigest(IncomingCheckpoint.identity(file.getPath())));
-            }
-        }
+    private InstallSnapshotRequestProto listTables() {
+        var list = SnapshotChunkProto.newBuilder().setRequestId(transfer).addAllFileChunks(checkpoint.tables());
         return InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setReplyId(appender.getFollowerId().toByteString()))
@@ -194,14 +151,17 @@ final class CheckpointSender {
                 throw new IOException("The follower replied " + reply.getResult());
             }
             appender.recordReply(/* advanced= */ true);
-            context.retention().syncing(appender.getFollowerId().toString(), checkpoint.getIndex());
+            checkpoint.recordProgress(unsentBytes);
+            context.retention()
+                    .syncing(
+                            appender.getFollowerId().toString(), checkpoint.at().getIndex());
             if (!started) {
                 started = true;
                 LogEvent.log(
                         LOG.atInfo(),
                         20_000_027,
                         "Sending the checkpoint at index {index} to member {follower}",
-                        checkpoint.getIndex(),
+                        checkpoint.at().getIndex(),
                         appender.getFollowerId().toString());
             }
         }

@@ -1,166 +1,189 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.file.Directories;
-import io.ostraka.core.file.Durable;
-import java.io.File;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.replication.LogPosition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.FileInfo;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
-import org.apache.ratis.statemachine.StateMachineStorage;
-import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The saved states of one member, in folders {@code checkpoint_TERM_INDEX} below the folder that Ratis replaces as a whole
- * when it receives another member's.
+ * Advances the {@link LogBase} and creates checkpoints for followers, one at a time and while entries are being applied; see
+ * decision 67. Thread-safe.
  */
-final class Checkpoints implements StateMachineStorage {
-    private static final Pattern NAME = Pattern.compile("checkpoint_(\\d+)_(\\d+)");
-    private static final String UNFINISHED = "unfinished";
+@NullMarked
+final class Checkpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
-    /** Names a checkpoint's files, so that an incomplete one is never sent. Earlier releases do not write it. */
-    private static final String FILE_LIST = "ostraka.files";
+    private final RaftGroup.Settings settings;
+    private final UUID incarnation;
+    private final Path group;
+    private final KeptConfiguration configuration;
+    private final RaftFiles files;
+    private final LogRetention retention;
+    private final LogBaseStorage base;
+    private final ReplayPoints points = new ReplayPoints();
+    private final Set<OutgoingCheckpoint> outgoing = ConcurrentHashMap.newKeySet();
+    private final Queue<Path> unused = new ArrayDeque<>();
+    private volatile CompletableFuture<Long> purging = CompletableFuture.completedFuture(0L);
+    private boolean closed;
 
-    /** A checkpoint keeps deleted table files on disk. {@link LogRetention} defers the next one during a transfer. */
-    private static final int KEPT = 1;
-
-    private volatile Path folder;
-    private volatile Latest latest;
-
-    /** One saved state; its files do not change. */
-    record Checkpoint(TermIndex at, Path path) {}
-
-    private record Latest(Checkpoint checkpoint, SnapshotInfo files) {
-        static Latest of(Checkpoint checkpoint) throws IOException {
-            Set<Path> files = new TreeSet<>(Directories.list(checkpoint.path(), ".*"));
-            Path list = checkpoint.path().resolve(FILE_LIST);
-            if (files.contains(list)) {
-                CheckedFile.read(list)
-                        .orElse("")
-                        .lines()
-                        .map(checkpoint.path()::resolve)
-                        .forEach(files::add);
-            } else if (files.isEmpty()) {
-                files.add(list); // An emptied directory must count as incomplete too.
-            }
-            // No digest: Ratis computes it while it sends.
-            List<FileInfo> infos =
-                    files.stream().map(file -> new FileInfo(file, null)).toList();
-            return new Latest(checkpoint, new FileListSnapshotInfo(infos, checkpoint.at()));
-        }
+    Checkpoints(
+            RaftGroup.Settings settings,
+            UUID incarnation,
+            KeptConfiguration configuration,
+            RaftFiles files,
+            LogRetention retention) {
+        this.settings = settings;
+        this.incarnation = incarnation;
+        this.configuration = configuration;
+        this.files = files;
+        this.retention = retention;
+        group = settings.folder().resolve(incarnation.toString());
+        base = new LogBaseStorage(group);
     }
 
-    @Override
-    public void init(RaftStorage storage) throws IOException {
-        folder = storage.getStorageDir().getStateMachineDir().toPath();
-        find();
+    LogBaseStorage base() {
+        return base;
     }
 
-    /** Looks again what there is: Ratis may have replaced it. */
-    void find() throws IOException {
-        Files.createDirectories(folder);
-        List<Checkpoint> all = list(folder);
-        latest = all.isEmpty() ? null : Latest.of(all.getLast());
+    ReplayPoints points() {
+        return points;
     }
 
-    Optional<Checkpoint> latest() {
-        return Optional.ofNullable(latest).map(now -> now.checkpoint);
+    /** Whether an earlier release may open this directory, which needs a checkpoint before its log. */
+    boolean needsCheckpointAsBase() {
+        return !DataFormat.FLUSHED_LOG_BASE.isAllowedIn(settings.format().getAsInt());
     }
 
-    /** Saves a state. It is found by the next start only once it is complete. */
-    void take(TermIndex at, Consumer<Path> save) throws IOException {
-        if (latest().filter(existing -> existing.at().equals(at)).isPresent()) {
+    /** Advances the base, and removes the log before it that no follower needs. Does nothing under fsyncLock. */
+    synchronized void truncate(RaftLog log) throws IOException {
+        if (closed || points.latest().getIndex() < 0 || !files.beginWrite()) {
             return;
         }
-        Directories.delete(folder.resolve(UNFINISHED + ".tmp"));
-        Path unfinished = folder.resolve(UNFINISHED);
-        Directories.delete(unfinished);
-        if (Files.notExists(folder)) {
-            Files.createDirectory(folder);
-            Durable.sync(folder.getParent());
+        try {
+            advanceBase();
+            Optional<LogBase> current = base.current();
+            if (current.isPresent()) {
+                purging = log.purge(retention.truncationIndex(current.get().at().getIndex()));
+            }
+        } finally {
+            files.endWrite();
         }
-        save.accept(unfinished);
-        CheckedFile.replace(
-                unfinished.resolve(FILE_LIST),
-                Directories.list(unfinished, ".*").stream()
-                        .map(file -> file.getFileName().toString())
-                        .collect(Collectors.joining("\n")));
-        Path path = folder.resolve("checkpoint_" + at.getTerm() + "_" + at.getIndex());
-
-        Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-        Durable.sync(folder);
-        latest = Latest.of(new Checkpoint(at, path));
     }
 
-    static List<Checkpoint> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
+    boolean isPurging() {
+        return !purging.isDone();
+    }
+
+    synchronized void advanceBase() throws IOException {
+        Path prepared = group.resolve("unfinished");
+        try {
+            base.advance(prepared, needsCheckpointAsBase() ? LogBase.checkpointName(save(prepared)) : flush(prepared));
+        } finally {
+            Directories.delete(prepared);
         }
-        List<Checkpoint> found = new ArrayList<>();
-        try (Stream<Path> entries = Files.list(folder)) {
-            for (Path entry : entries.toList()) {
-                Matcher name = NAME.matcher(entry.getFileName().toString());
-                if (name.matches()) {
-                    long term = Long.parseLong(name.group(1));
-                    long index = Long.parseLong(name.group(2));
-                    found.add(new Checkpoint(TermIndex.valueOf(term, index), entry));
-                }
+    }
+
+    private String flush(Path prepared) throws IOException {
+        TermIndex at = points.begin();
+        long storeIndex =
+                Math.min(at.getIndex(), inThisGroup(settings.state().applied()).index());
+        settings.state().flush();
+        configuration.saveIn(Files.createDirectories(prepared), configuration.applied());
+        return LogBase.flushedName(at, storeIndex);
+    }
+
+    private TermIndex save(Path directory) throws IOException {
+        // A follower would discard a configuration that is newer than its checkpoint.
+        Optional<LogEntryProto> members = configuration.applied();
+        TermIndex begun = points.begin();
+        TermIndex at = points.of(inThisGroup(settings.state().save(directory)), begun)
+                .orElseThrow(() -> new IOException("the checkpoint was taken between the parts of a large write"));
+        configuration.saveIn(directory, members);
+        return at;
+    }
+
+    private LogPosition inThisGroup(LogPosition position) {
+        return position.incarnation().equals(incarnation) ? position : LogPosition.start(incarnation);
+    }
+
+    /** Creates a checkpoint, and retains the log after it. The caller must {@link #release} it. */
+    synchronized OutgoingCheckpoint create(String follower) throws IOException {
+        if (closed || !files.beginWrite()) {
+            throw new IOException("this member is shutting down or locked by fsyncLock");
+        }
+        // Every release deletes these directories at startup.
+        Path directory =
+                group.resolve("tmp", "snapshot-outgoing-" + settings.ids().uuid());
+        try {
+            Files.createDirectories(group.resolve("tmp"));
+            var checkpoint = new OutgoingCheckpoint(follower, save(directory), directory, settings.clock());
+            retention.syncing(follower, checkpoint.at().getIndex());
+            outgoing.add(checkpoint);
+            return checkpoint;
+        } catch (IOException | RuntimeException e) {
+            Directories.delete(directory);
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            files.endWrite();
+        }
+    }
+
+    Optional<BsonDocument> progress(String follower) {
+        return outgoing.stream()
+                .filter(checkpoint -> checkpoint.follower().equals(follower))
+                .findAny()
+                .map(OutgoingCheckpoint::progress);
+    }
+
+    void release(OutgoingCheckpoint checkpoint) {
+        synchronized (unused) {
+            if (outgoing.remove(checkpoint)) {
+                unused.add(checkpoint.directory());
             }
         }
-        found.sort(Comparator.comparing(Checkpoint::at));
-        return found;
+        deleteReleased();
     }
 
-    @Override
-    public SnapshotInfo getLatestSnapshot() {
-        Latest now = latest;
-        return now == null ? null : now.files;
-    }
-
-    /** Returns the files that a checkpoint has lost. */
-    static List<Path> missingFiles(SnapshotInfo checkpoint) {
-        return checkpoint.getFiles().stream()
-                .map(FileInfo::getPath)
-                .filter(Files::notExists)
-                .toList();
-    }
-
-    @Override
-    public void format() {
-        // Nothing to prepare.
-    }
-
-    @Override
-    public File getSnapshotDir() {
-        return folder.toFile();
-    }
-
-    @Override
-    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        deleteOld();
-    }
-
-    void deleteOld() throws IOException {
-        List<Checkpoint> all = list(folder);
-        for (Checkpoint old : all.subList(0, Math.max(0, all.size() - KEPT))) {
-            Directories.delete(old.path());
+    /** Deletes the released checkpoints. Under fsyncLock, they stay for a later call. */
+    void deleteReleased() {
+        synchronized (unused) {
+            if (unused.isEmpty() || !files.beginWrite()) {
+                return;
+            }
+            try {
+                while (!unused.isEmpty()) {
+                    Directories.delete(unused.element());
+                    unused.remove();
+                }
+            } catch (IOException | UncheckedIOException e) {
+                LOG.debug("Deleting a checkpoint will be retried", e);
+            } finally {
+                files.endWrite();
+            }
         }
+    }
+
+    /** Waits for the running work, and allows no more. */
+    synchronized void close() {
+        closed = true;
+        outgoing.forEach(this::release);
+        deleteReleased();
     }
 }

@@ -21,7 +21,6 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -45,8 +44,8 @@ final class EntryApplier extends BaseStateMachine {
         /** Somebody else leads, or the members changed. */
         void changed();
 
-        /** Reports how much was applied since the last checkpoint. */
-        void applied(long bytes, long entries);
+        /** Reports how much was applied since the last log truncation, and returns whether another has started. */
+        boolean applied(long bytes, long entries);
 
         /** The store or the log has failed; the member must stop. */
         void failed(Throwable cause);
@@ -60,28 +59,26 @@ final class EntryApplier extends BaseStateMachine {
     private final KeptConfiguration kept;
     private final Fates fates;
     private final Events events;
-    private final Checkpoints checkpoints = new Checkpoints();
+    private final Checkpoints checkpoints;
     private final PartialBatches partial = new PartialBatches();
-    private final LogRetention retention;
     private final IncomingCheckpoint incoming;
     private final RaftFiles files;
-    private long sinceCheckpoint;
-    private long checkpointIndex;
+    private long bytesSinceTruncation;
+    private long truncationIndex;
     private volatile long configurationTerm;
     private volatile Throwable failure;
-    private volatile CompletableFuture<Long> purging = CompletableFuture.completedFuture(0L);
 
     EntryApplier(
             UUID incarnation,
             ReplicatedState state,
             KeptConfiguration kept,
             Fates fates,
-            LogRetention retention,
+            Checkpoints checkpoints,
             IncomingCheckpoint incoming,
             RaftFiles files,
             Events events) {
         this.files = files;
-        this.retention = retention;
+        this.checkpoints = checkpoints;
         this.incoming = incoming;
         this.incarnation = incarnation;
         this.state = state;
@@ -94,24 +91,31 @@ final class EntryApplier extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         files.term().install(storage);
-        checkpoints.init(storage);
+        checkpoints.base().init(storage);
         getLifeCycle().startAndTransition(this::begin, IOException.class);
     }
 
     private void begin() throws IOException {
         LogPosition applied = state.applied();
         boolean madeFromState = applied.incarnation().equals(incarnation) && applied.term() == 0 && applied.index() > 0;
-        if (checkpoints.latest().isEmpty() && madeFromState) {
+        if (checkpoints.base().current().isEmpty() && madeFromState) {
             // The log begins after what the state held before there was a log: others get that as a checkpoint.
-            checkpoints.take(TermIndex.valueOf(0, applied.index()), state::save);
+            checkpoints.points().reached(TermIndex.valueOf(0, applied.index()));
+            checkpoints.advanceBase();
         }
-        checkpoints.latest().ifPresent(latest -> setLastAppliedTermIndex(latest.at()));
-        checkpointIndex = getLastAppliedTermIndex().getIndex();
+        checkpoints.base().current().ifPresent(this::startAfter);
+    }
+
+    private void startAfter(LogBase base) {
+        setLastAppliedTermIndex(base.at());
+        checkpoints.points().reached(base.at());
+        truncationIndex = base.at().getIndex();
+        bytesSinceTruncation = 0;
     }
 
     @Override
     public StateMachineStorage getStateMachineStorage() {
-        return checkpoints;
+        return checkpoints.base();
     }
 
     @Override
@@ -123,8 +127,12 @@ final class EntryApplier extends BaseStateMachine {
             return CompletableFuture.failedFuture(failure);
         }
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
-        sinceCheckpoint += data.size();
-        events.applied(sinceCheckpoint, logged.getIndex() - checkpointIndex);
+        recordReplayPoint();
+        bytesSinceTruncation += data.size();
+        if (partial.isEmpty() && events.applied(bytesSinceTruncation, logged.getIndex() - truncationIndex)) {
+            bytesSinceTruncation = 0;
+            truncationIndex = logged.getIndex();
+        }
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
@@ -143,7 +151,7 @@ final class EntryApplier extends BaseStateMachine {
         return failure == null;
     }
 
-    private void stop(Throwable cause) {
+    void stop(Throwable cause) {
         failure = cause;
         events.failed(cause);
         // Closing waits for the applying thread.
@@ -165,6 +173,7 @@ final class EntryApplier extends BaseStateMachine {
             return;
         }
         LogPosition position = new LogPosition(incarnation, term, index);
+        checkpoints.points().beforeBatch(index, partial.isEmpty());
         List<Long> results = applyOnce(state, position, entry.term(), whole.get());
         if (entry.term() != term) {
             fates.voided(entry.batch());
@@ -194,46 +203,19 @@ final class EntryApplier extends BaseStateMachine {
         if (failure == null) {
             super.notifyTermIndexUpdated(term, index);
             reached(term);
+            recordReplayPoint();
         }
     }
 
-    @Override
-    public long takeSnapshot() throws IOException {
-        TermIndex at = getLastAppliedTermIndex();
-        if (failure != null || !partial.isEmpty() || at.getIndex() < 0 || !files.beginWrite()) {
-            return RaftLog.INVALID_LOG_INDEX;
+    private void recordReplayPoint() {
+        if (partial.isEmpty()) {
+            checkpoints.points().reached(getLastAppliedTermIndex());
         }
-        try {
-            if (!retention.defersCheckpoint(at.getIndex())) {
-                checkpoints.take(at, directory -> {
-                    state.save(directory);
-                    kept.saveIn(directory);
-                });
-                RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
-                checkpoints.deleteOld();
-                purging = log.purge(retention.truncationIndex(at.getIndex()));
-            }
-        } catch (RuntimeException | Error e) {
-            stop(e);
-            throw new IOException("Cannot take a checkpoint", e); // Ratis only logs this type.
-        } finally {
-            files.endWrite();
-        }
-        sinceCheckpoint = 0;
-        checkpointIndex = at.getIndex();
-        return RaftLog.INVALID_LOG_INDEX; // Ratis would truncate the log up to a valid index.
     }
 
     /** Whether neither a log truncation nor a checkpoint installation is running. */
     boolean isIdle() {
-        return purging.isDone() && getLifeCycleState() == org.apache.ratis.util.LifeCycle.State.RUNNING;
-    }
-
-    boolean isCheckpointCurrent() {
-        return checkpoints
-                .latest()
-                .filter(latest -> latest.at().equals(getLastAppliedTermIndex()))
-                .isPresent();
+        return !checkpoints.isPurging() && getLifeCycleState() == org.apache.ratis.util.LifeCycle.State.RUNNING;
     }
 
     @Override
@@ -243,27 +225,25 @@ final class EntryApplier extends BaseStateMachine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        checkpoints.base().beginInstallation();
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSING);
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSED);
     }
 
-    /** A checkpoint of the leader has taken the place of ours. */
+    /** A checkpoint of the leader has replaced the log base. */
     @Override
     public void reinitialize() {
         tryStorage(this::loadReceived);
     }
 
     private void loadReceived() throws IOException {
-        checkpoints.find();
-        Checkpoints.Checkpoint received =
-                checkpoints.latest().orElseThrow(() -> new IOException("The received checkpoint is missing"));
+        LogBase received = checkpoints.base().findReceived();
         incoming.afterPublish();
-        checkpointIndex = received.at().getIndex();
         partial.clear();
         state.restore(received.path());
         fates.unknown("this member was resynced from the primary");
-        setLastAppliedTermIndex(received.at());
-        sinceCheckpoint = 0;
+        startAfter(received);
+        checkpoints.base().endInstallation();
         LogEvent.log(
                 LOG.atInfo(),
                 20_000_020,

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
@@ -42,6 +43,9 @@ final class IncomingCheckpoint {
     /** Lets a verification that outlasts its request continue with the next one. */
     private final Set<Path> verified = new HashSet<>();
 
+    /** The files of the current transfer that are durable. */
+    private final Set<Path> synced = ConcurrentHashMap.newKeySet();
+
     /** The checkpoint index of each staged transfer that a full disk ended. */
     private final Map<Path, Long> aborted = new HashMap<>();
 
@@ -55,12 +59,14 @@ final class IncomingCheckpoint {
     /** Syncs each file as it completes, so that publishing takes about the same time for any size. */
     synchronized void chunkReceived(SnapshotChunkProto chunk) throws IOException {
         if (chunk.getRequestIndex() == 0) {
+            synced.clear();
             deleteOtherTransfers(chunk);
         }
         for (FileChunkProto part : chunk.getFileChunksList()) {
             Path file = staged(chunk, part);
             if (part.getDone() && Files.exists(file)) {
                 Durable.sync(file);
+                synced.add(file);
                 if (isTable(file)) {
                     link(received(identity(file)), file);
                 }
@@ -94,6 +100,7 @@ final class IncomingCheckpoint {
                 obsolete.remove(earlier);
                 if (tables.getDone()) {
                     link(staged(tables, table), earlier);
+                    synced.add(staged(tables, table));
                 }
                 kept.addFileChunks(table);
             }
@@ -181,7 +188,12 @@ final class IncomingCheckpoint {
     void beforePublish() throws IOException {
         try (Stream<Path> files = Files.walk(staging)) {
             for (Path file : files.toList()) {
-                Durable.sync(file);
+                // Nothing reads Ratis's digest files.
+                if (!synced.contains(file.normalize())
+                        && !file.startsWith(received)
+                        && !file.toString().endsWith(".md5")) {
+                    Durable.sync(file);
+                }
             }
         }
     }
@@ -190,5 +202,6 @@ final class IncomingCheckpoint {
         Durable.sync(group);
         Directories.delete(received);
         verified.clear();
+        synced.clear();
     }
 }

@@ -29,7 +29,7 @@ final class KeptConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KeptConfiguration.class);
     private static final String FILE = "configuration";
 
-    /** Outlives the log that a checkpoint replaces, even if both other files are older copies. Optional. */
+    /** Outlives the truncated log, even if both other files are older copies. Optional. */
     private static final String CHECKPOINT_FILE = "ostraka.configuration";
 
     private final Path folder;
@@ -55,15 +55,14 @@ final class KeptConfiguration {
         }
     }
 
-    /** Adds the last applied configuration to a new checkpoint. */
-    void saveIn(Path checkpoint) {
-        try {
-            Optional<LogEntryProto> kept = read(folder.resolve(FILE));
-            if (kept.isPresent()) {
-                write(checkpoint.resolve(CHECKPOINT_FILE), kept.get());
-            }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+    Optional<LogEntryProto> applied() throws IOException {
+        return read(folder.resolve(FILE));
+    }
+
+    /** Adds an {@link #applied} configuration to a new log base or checkpoint. */
+    void saveIn(Path directory, Optional<LogEntryProto> applied) throws IOException {
+        if (applied.isPresent()) {
+            write(directory.resolve(CHECKPOINT_FILE), applied.get());
         }
     }
 
@@ -82,8 +81,8 @@ final class KeptConfiguration {
         Optional<LogEntryProto> there = Files.exists(theirs) ? parse(Files.readAllBytes(theirs)) : Optional.empty();
         Optional<LogEntryProto> kept = read(folder.resolve(FILE));
         Optional<LogEntryProto> newest = kept;
-        for (Checkpoints.Checkpoint checkpoint : Checkpoints.list(folder.resolve(incarnation.toString(), "sm"))) {
-            newest = newer(newest, read(checkpoint.path().resolve(CHECKPOINT_FILE)));
+        for (LogBase base : LogBase.list(folder.resolve(incarnation.toString()))) {
+            newest = newer(newest, read(base.path().resolve(CHECKPOINT_FILE)));
         }
         // Damage to Ratis's file can change its position or its members, but hardly both.
         if (!there.map(LogEntryProto::getConfigurationEntry).equals(newest.map(LogEntryProto::getConfigurationEntry))) {

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the checkpoint, the Raft log and the store agree before Ratis opens them. Every step is idempotent, so a crash
+ * Makes the Raft log, its base and the store agree before Ratis opens them. Every step is idempotent, so a crash
  * during recovery is recovered in the same way.
  */
 @NullMarked
@@ -31,6 +31,9 @@ final class LogRecovery {
 
     private static final String RESYNC_PREFIX = "replaces-";
 
+    /** Ratis reads every segment at startup, so a restart keeps only this much of the log that only followers can need. */
+    private static final long KEPT_BYTES = 1L << 30;
+
     private LogRecovery() {}
 
     static void allowResync(Path directory, UUID formerGroup) throws IOException {
@@ -38,15 +41,14 @@ final class LogRecovery {
     }
 
     /**
-     * Recovers a group's directory and returns the index of its checkpoint, or -1. Throws {@link RaftFailure} if committed
+     * Recovers a group's directory and returns the index of its {@link LogBase}, or -1. Throws {@link RaftFailure} if committed
      * entries are missing.
      */
     static long run(Path group, UUID incarnation, ReplicatedState state) throws IOException {
         removeIncompleteFiles(group);
-        Optional<Checkpoints.Checkpoint> checkpoint =
-                Checkpoints.list(group.resolve("sm")).stream().reduce((_, newer) -> newer);
-        long checkpointIndex = checkpoint.map(found -> found.at().getIndex()).orElse(-1L);
-        Log log = inspect(group, checkpointIndex);
+        Optional<LogBase> base = LogBase.newest(group);
+        long baseIndex = base.map(found -> found.at().getIndex()).orElse(-1L);
+        Log log = inspect(group, baseIndex);
         LogPosition applied = state.applied();
         boolean sameGroup = applied.incarnation().equals(incarnation);
         if (!sameGroup
@@ -60,8 +62,15 @@ final class LogRecovery {
         if (log.lastIndex() < requiredIndex(state.highestApplied(), incarnation)) {
             throw lostEntries(group, log, ", according to ostraka.applied");
         }
+        long flushedIndex = base.map(found -> found.storeIndex().orElse(0)).orElse(0L);
+        if ((sameGroup ? applied.index() : 0) < flushedIndex) {
+            throw RaftFailure.damaged(
+                    group,
+                    "continues after entry " + flushedIndex + ", but the store in db/ is missing or an older copy");
+        }
         repair(log);
-        if (checkpoint.isPresent() && (!sameGroup || applied.index() < checkpointIndex)) {
+        Optional<LogBase> checkpoint = base.filter(LogBase::isCheckpoint);
+        if (checkpoint.isPresent() && (!sameGroup || applied.index() < baseIndex)) {
             LogEvent.log(
                     LOG.atInfo(),
                     20_000_025,
@@ -69,7 +78,7 @@ final class LogRecovery {
                     checkpoint.get().path());
             state.restore(checkpoint.get().path());
         }
-        return checkpointIndex;
+        return baseIndex;
     }
 
     /** Term 0 marks data from before the log existed. */
@@ -81,11 +90,14 @@ final class LogRecovery {
         return RaftFailure.damaged(
                 group.resolve("current"),
                 "has lost the log entries from index " + (log.lastIndex() + 1)
-                        + " (log_inprogress_*, or a checkpoint in sm/)" + evidence);
+                        + " (log_inprogress_*, or flushed_* or checkpoint_* in sm/)" + evidence);
     }
 
     private static void removeIncompleteFiles(Path group) throws IOException {
         IncomingCheckpoint.deleteTransfers(group);
+        for (Path unfinished : Directories.list(group, "unfinished.*")) {
+            Directories.delete(unfinished);
+        }
         for (Path file : Directories.list(group.resolve("current"), ".*\\.tmp")) {
             Files.delete(file);
         }
@@ -102,24 +114,27 @@ final class LogRecovery {
     /**
      * The state of a log before its repair.
      *
-     * @param lastIndex the last index of the log or the checkpoint
+     * @param lastIndex the last index of the log or its base
      * @param torn the valid length of each segment that ends with an incomplete entry
-     * @param obsolete the segments that the checkpoint has replaced
+     * @param obsolete the segments before the base that are not kept
      */
     private record Log(long lastIndex, Map<Path, Integer> torn, List<Path> obsolete) {}
 
-    /** Checks that the log continues the checkpoint without a gap. Changes nothing. */
-    private static Log inspect(Path group, long checkpointIndex) throws IOException {
-        List<Path> seen = new ArrayList<>();
+    /** Checks that the log continues its base without a gap. Changes nothing. */
+    private static Log inspect(Path group, long baseIndex) throws IOException {
+        List<SegmentFile> segments = SegmentFile.list(group);
+        int obsolete = countExcess(segments, baseIndex);
+        List<Path> seen = new ArrayList<>(
+                segments.stream().limit(obsolete).map(SegmentFile::path).toList());
         Map<Path, Integer> torn = new HashMap<>();
-        int obsolete = 0;
         long last = -1;
-        for (SegmentFile segment : SegmentFile.list(group)) {
+        for (SegmentFile segment : segments.subList(obsolete, segments.size())) {
             if (segment.first() > last + 1) {
-                long missing = Math.max(last, checkpointIndex) + 1;
+                long missing = Math.max(last, baseIndex) + 1;
                 if (segment.first() > missing) {
                     throw RaftFailure.damaged(
-                            segment.path(), "follows a gap: log_" + missing + "-* or a checkpoint in sm/ is missing");
+                            segment.path(),
+                            "follows a gap: log_" + missing + "-* or flushed_* or checkpoint_* in sm/ is missing");
                 }
                 obsolete = seen.size();
             }
@@ -132,8 +147,20 @@ final class LogRecovery {
             }
             seen.add(segment.path());
         }
-        return new Log(
-                Math.max(last, checkpointIndex), torn, last < checkpointIndex ? seen : seen.subList(0, obsolete));
+        return new Log(Math.max(last, baseIndex), torn, last < baseIndex ? seen : seen.subList(0, obsolete));
+    }
+
+    /** Returns how many of the oldest segments are deleted unread. */
+    private static int countExcess(List<SegmentFile> segments, long baseIndex) throws IOException {
+        long bytes = 0;
+        for (int count = segments.size(); count > 0; count--) {
+            SegmentFile segment = segments.get(count - 1);
+            bytes += segment.last().orElse(Long.MAX_VALUE) < baseIndex ? Files.size(segment.path()) : 0;
+            if (bytes > KEPT_BYTES) {
+                return count;
+            }
+        }
+        return 0;
     }
 
     private static void repair(Log log) throws IOException {

@@ -7,12 +7,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how much of the Raft log is kept behind a checkpoint. A follower that is syncing or catching up holds the log
+ * Decides how much of the Raft log is kept before its base. A follower that is syncing or catching up holds the log
  * for as long as disk and heap allow. An unreachable follower holds at most {@link RaftLimits#keptBytes}. Thread-safe.
  */
 @NullMarked
@@ -41,7 +40,6 @@ final class LogRetention {
     private final RaftLimits limits;
     private final Clock clock;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
-    private final AtomicBoolean checkpointRequired = new AtomicBoolean();
     private volatile boolean diskLow;
 
     LogRetention(Path group, RaftLimits limits, Clock clock) {
@@ -92,25 +90,12 @@ final class LogRetention {
         return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
     }
 
-    /** Exempts the next checkpoint from deferral, because a follower cannot catch up without it. */
-    void requireCheckpoint() {
-        checkpointRequired.set(true);
-    }
-
-    /** Whether the current checkpoint is being sent and must not be replaced yet. */
-    boolean defersCheckpoint(long appliedIndex) throws IOException {
-        if (checkpointRequired.getAndSet(false)) {
-            return false;
-        }
-        long oldest = oldestIndex(State.SYNCING, appliedIndex);
-        return oldest < appliedIndex && oldest >= resourceFloor(appliedIndex);
-    }
-
-    /** Returns the last index that may be removed from the log after a checkpoint. */
-    long truncationIndex(long checkpointIndex) throws IOException {
-        long wanted = oldestIndex(State.UNREACHABLE, checkpointIndex - limits.keptEntries());
+    /** Returns the last index that may be removed from the log. */
+    long truncationIndex(long baseIndex) throws IOException {
+        long wanted = oldestIndex(State.UNREACHABLE, baseIndex - limits.keptEntries());
         long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, keptFloor()));
-        return Math.min(checkpointIndex, Math.max(keepFrom, resourceFloor(checkpointIndex))) - 1;
+        keepFrom = oldestIndex(State.SYNCING, keepFrom);
+        return Math.min(baseIndex, Math.max(keepFrom, resourceFloor(baseIndex))) - 1;
     }
 
     private long keptFloor() throws IOException {

@@ -1,20 +1,20 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.SnapshotInfo;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,23 +25,22 @@ public final class MemberLog {
 
     private final RaftGroup.Settings settings;
     private final Supplier<RaftServer.Division> division;
-    private final RatisClient client;
+    private final Checkpoints checkpoints;
     private final EntryApplier applier;
     private final RaftFiles files;
     private final GroupEvents events;
-    private final AtomicBoolean saving = new AtomicBoolean();
-    private volatile @Nullable Thread saver;
+    private final AtomicBoolean truncating = new AtomicBoolean();
 
     MemberLog(
             RaftGroup.Settings settings,
             Supplier<RaftServer.Division> division,
-            RatisClient client,
+            Checkpoints checkpoints,
             EntryApplier applier,
             RaftFiles files,
             GroupEvents events) {
         this.settings = settings;
         this.division = division;
-        this.client = client;
+        this.checkpoints = checkpoints;
         this.applier = applier;
         this.files = files;
         this.events = events;
@@ -65,18 +64,16 @@ public final class MemberLog {
         return applier.getLastAppliedTermIndex().getIndex();
     }
 
-    /** Returns the files that the committed log and the checkpoint have lost. Adjacent segments count as one. */
+    /** Returns the files that the committed log and its base have lost. Adjacent segments count as one. */
     public List<Path> missingFiles() throws IOException {
         if (events.isClosed()) {
             return List.of();
         }
         List<Path> missing =
                 new ArrayList<>(files.missingSegments(division.get().getRaftLog()));
-        SnapshotInfo checkpoint = applier.getLatestSnapshot();
-        if (checkpoint != null) {
-            missing.addAll(Checkpoints.missingFiles(checkpoint));
-        }
-        return applier.isIdle() && Objects.equals(checkpoint, applier.getLatestSnapshot()) ? missing : List.of();
+        Optional<LogBase> base = checkpoints.base().current();
+        base.map(LogBase::path).filter(Files::notExists).ifPresent(missing::add);
+        return applier.isIdle() && base.equals(checkpoints.base().current()) ? missing : List.of();
     }
 
     /** Whether the log is on disk, all committed entries are applied, and no request or checkpoint is changing files. */
@@ -88,40 +85,56 @@ public final class MemberLog {
                 && appliedIndex() >= log.getLastCommittedIndex();
     }
 
-    /** Whether {@link #save} would do nothing, because no entry was applied since the last checkpoint. */
-    public boolean isCheckpointCurrent() {
-        return applier.isCheckpointCurrent();
+    /** Returns the progress of the checkpoint that this leader is sending to a member. */
+    public Optional<BsonDocument> syncProgress(UUID member) {
+        return checkpoints.progress(member.toString());
     }
 
-    /** Takes a checkpoint now, and truncates the log behind it. */
-    public CompletableFuture<Void> save() {
-        return client.takeCheckpoint(settings.times().request() * 100);
+    /** Whether the log's base is a checkpoint, which keeps the tables of its time on disk. */
+    public boolean holdsCheckpoint() {
+        return checkpoints.base().current().filter(LogBase::isCheckpoint).isPresent();
     }
 
-    /** Prepares and takes a checkpoint in the background, unless that is under way. */
-    synchronized void startCheckpoint() {
-        if (!events.isClosed() && saving.compareAndSet(false, true)) {
-            saver = Thread.ofPlatform()
+    /** Deletes the checkpoints that have been sent or installed, or were kept for an earlier release. */
+    public void deleteUnusedCheckpoints() {
+        checkpoints.deleteReleased();
+        if (holdsCheckpoint() && !checkpoints.needsCheckpointAsBase() && applier.isIdle()) {
+            var _ = startTruncation();
+        }
+    }
+
+    /** Flushes the store, and removes the entries that neither it nor a follower needs. Writes continue meanwhile. */
+    public void truncate() throws IOException {
+        checkpoints.truncate(division.get().getRaftLog());
+    }
+
+    /** Starts {@link #truncate} in the background. Returns false if it is already running. */
+    public boolean startTruncation() {
+        boolean starts = !events.isClosed() && truncating.compareAndSet(false, true);
+        if (starts) {
+            Thread.ofPlatform()
                     .daemon()
-                    .name("checkpoint-" + settings.name())
-                    .start(this::saveInBackground);
+                    .name("raft-truncate-" + settings.name())
+                    .start(this::truncateInBackground);
         }
+        return starts;
     }
 
-    private void saveInBackground() {
+    private void truncateInBackground() {
         try {
-            settings.state().prepareSave();
-        } catch (RuntimeException e) {
-            // If storage has failed, the checkpoint fails too and stops the member.
-            LOG.debug("Cannot prepare a checkpoint", e);
+            truncate();
+        } catch (IOException e) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_002_670,
+                    "Truncating the Raft log failed and will be retried: {reason}",
+                    e.toString());
+        } catch (RuntimeException | Error e) {
+            if (!events.isClosed() && division.get().getInfo().isAlive()) {
+                applier.stop(e);
+            }
+        } finally {
+            truncating.set(false);
         }
-        events.execute(() -> {
-            var _ = save().whenComplete((_, _) -> saving.set(false));
-        });
-    }
-
-    /** Waits for a checkpoint that is being prepared. The group is closed, so no other can start. */
-    synchronized void awaitCheckpoint() {
-        Optional.ofNullable(saver).ifPresent(RaftGroup::join);
     }
 }

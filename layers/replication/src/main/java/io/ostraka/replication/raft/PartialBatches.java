@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Batches too large for one entry, until their last part has come. They are kept in memory, at most one proposal's bytes
- * for each leadership in flight: a checkpoint is taken only while there are none, so that a replay finds every part.
+ * for each leadership in flight: see {@link ReplayPoints} for how a replay finds every part.
  */
 final class PartialBatches {
     private static final class Partial {

@@ -4,7 +4,6 @@ import io.ostraka.replication.raft.patch.InitialSync;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -35,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class PipelinedAppender implements LogAppender {
     private static final long RETRY_MILLIS = 100;
 
-    /** A full member can reject a checkpoint for hours, and logs the connection of each attempt. */
-    private static final long CHECKPOINT_RETRY_MILLIS = 1000;
-
     /** Ratis's own appender, which never runs. It builds the requests that have no public constructor. */
     private final LogAppender requests;
 
@@ -54,13 +50,14 @@ final class PipelinedAppender implements LogAppender {
 
     private volatile boolean refused;
 
-    /** The last entry that could not be read from the log. Only the sending thread uses it. */
-    private long unreadableIndex = RaftLog.INVALID_LOG_INDEX;
+    /** Only the sending thread uses it. */
+    private final FollowerSync sync;
 
     PipelinedAppender(LogAppender requests, RaftContext context) {
         this.requests = requests;
         this.context = context;
         follower = requests.getFollower();
+        sync = new FollowerSync(this, context);
         delay.replied(context.clock().nanos());
     }
 
@@ -94,10 +91,13 @@ final class PipelinedAppender implements LogAppender {
     @Override
     public void run() {
         do {
-            try (FollowerChannel opened =
-                    new FollowerChannel(((MemberRpc) getServerRpc()).open(follower.getId()), delay, context.clock())) {
-                channel = opened;
-                replicate(opened);
+            try {
+                sync.releaseIfStale();
+                try (FollowerChannel opened = new FollowerChannel(
+                        ((MemberRpc) getServerRpc()).open(follower.getId()), delay, context.clock())) {
+                    channel = opened;
+                    replicate(opened);
+                }
             } catch (IOException | RuntimeException e) {
                 progressing = false;
                 context.retention().unreachable(follower.getId().toString(), follower.getNextIndex() - 1);
@@ -106,45 +106,31 @@ final class PipelinedAppender implements LogAppender {
                 Thread.currentThread().interrupt();
             }
         } while (pause(RETRY_MILLIS));
+        sync.close();
     }
 
     private void replicate(FollowerChannel opened) throws IOException, InterruptedException {
         EntrySender entries = new EntrySender(this, opened, context);
         while (isRunning()) {
             entries.receive();
-            SnapshotInfo checkpoint = entries.isIdle() ? neededCheckpoint() : null;
-            if (checkpoint != null) {
-                try {
-                    new CheckpointSender(this, opened, context, checkpoint).send();
-                } catch (IOException e) {
-                    var _ = pause(CHECKPOINT_RETRY_MILLIS);
-                    throw e;
-                }
+            if (entries.isIdle() && sync.isNeeded(follower.getNextIndex())) {
+                sync.run(opened);
             } else if (work.tryAcquire(entries.send(), TimeUnit.NANOSECONDS)) {
                 work.drainPermits();
             }
         }
     }
 
-    private @Nullable SnapshotInfo neededCheckpoint() {
-        SnapshotInfo replacement = follower.getNextIndex() <= unreadableIndex ? checkpointWith(unreadableIndex) : null;
-        return replacement != null ? replacement : shouldInstallSnapshot();
-    }
-
-    private @Nullable SnapshotInfo checkpointWith(long index) {
-        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
-        return latest != null && latest.getIndex() >= index ? latest : null;
-    }
-
-    /** Arranges for the follower to get a checkpoint in place of an entry whose segment is damaged or missing. */
     void markUnreadable(long index, RaftLogIOException error) throws IOException {
-        unreadableIndex = index;
-        if (isRunning() && checkpointWith(index) == null) {
-            context.renewal()
-                    .request("entry " + index + " in " + context.files().segmentOf(index) + " is unreadable ("
-                            + Objects.requireNonNullElse(error.getCause(), error)
-                                    .getMessage() + ")");
-        }
+        sync.markUnreadable(index, error);
+    }
+
+    /** Returns the follower's commit index, or throws if it does not reply. */
+    long requestCommitIndex() throws IOException {
+        return sendHeartbeat(context.clock().nanos())
+                .filter(reply -> reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER)
+                .orElseThrow(() -> new IOException("The follower is unreachable or in a later term"))
+                .getFollowerCommit();
     }
 
     private void sendHeartbeats() {
@@ -152,7 +138,7 @@ final class PipelinedAppender implements LogAppender {
         long due = context.clock().nanos();
         long wait;
         do {
-            boolean replied = isRunning() && sendHeartbeat(due);
+            boolean replied = isRunning() && sendHeartbeat(due).isPresent();
             getLeaderState().checkHealth(follower);
             FollowerChannel current = channel;
             // After a partition, a new connection recovers sooner than TCP's retransmissions.
@@ -168,7 +154,7 @@ final class PipelinedAppender implements LogAppender {
     }
 
     /** The delay counts from when the heartbeat was due, so that it includes this host's scheduling. */
-    private boolean sendHeartbeat(long dueNanos) {
+    private Optional<AppendEntriesReplyProto> sendHeartbeat(long dueNanos) {
         try {
             var request =
                     getLeaderState()
@@ -192,16 +178,16 @@ final class PipelinedAppender implements LogAppender {
                     triggerHeartbeat();
                 }
             }
-            return true;
+            return Optional.of(reply);
         } catch (IOException | RuntimeException e) {
             refused = e instanceof RaftTransport.RefusedException;
             LOG.debug("No heartbeat reply from {}", follower.getId(), e);
-            return false;
+            return Optional.empty();
         }
     }
 
     /** Waits, and returns false once this appender has stopped. */
-    private boolean pause(long millis) {
+    boolean pause(long millis) {
         try {
             return !stopped.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

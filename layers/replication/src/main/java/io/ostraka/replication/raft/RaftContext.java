@@ -1,7 +1,9 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.replication.ReplicatedState;
 import org.jspecify.annotations.NullMarked;
 
 /** What the classes that Ratis instantiates need from their group. */
@@ -17,4 +19,6 @@ record RaftContext(
         LogRetention retention,
         IncomingCheckpoint incoming,
         RaftFiles files,
-        CheckpointRenewal renewal) {}
+        Checkpoints checkpoints,
+        ReplicatedState state,
+        BackgroundScheduler background) {}

@@ -1,29 +1,19 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.core.file.Directories;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.patch.TermFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.ratis.proto.RaftProtos.FileChunkProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Lists and verifies a member's Raft log and checkpoint, and stops changes to them. Thread-safe. */
+/** Lists and verifies a member's Raft log, and stops changes to its files. Thread-safe. */
 @NullMarked
 public final class RaftFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftFiles.class);
-
     /** A primary resends refused entries several times a second. After it fails, they must not prevent an election. */
     private static final long REFUSAL_NANOS = 3_000_000_000L;
 
@@ -34,7 +24,6 @@ public final class RaftFiles {
     private final TermFile term;
     private volatile boolean locked;
     private int writers;
-    private volatile @Nullable Path damaged;
 
     /** The space that the last refused entries need. */
     private volatile long extraBytes;
@@ -146,14 +135,6 @@ public final class RaftFiles {
         return writers > 0;
     }
 
-    public List<Path> checkpointFiles() throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (Checkpoints.Checkpoint checkpoint : Checkpoints.list(group.resolve("sm"))) {
-            files.addAll(Directories.list(checkpoint.path(), ".*"));
-        }
-        return files;
-    }
-
     public List<Path> closedSegments() throws IOException {
         return SegmentFile.list(group).stream()
                 .filter(segment -> segment.last().isPresent())
@@ -193,7 +174,7 @@ public final class RaftFiles {
                 .orElse(group.resolve("current"));
     }
 
-    /** Returns the segments that the next checkpoint removes, unless a reachable follower needs them. */
+    /** Returns the segments that the next truncation removes, unless a reachable follower needs them. */
     public List<Path> excessSegments() throws IOException {
         long floor = retention.diskFloor();
         return SegmentFile.list(group).stream()
@@ -209,33 +190,6 @@ public final class RaftFiles {
             segment.checkComplete(segment.scan());
         } catch (RaftFailure e) {
             throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /** Verifies each checkpoint file before its first bytes are sent, so that damage does not spread. */
-    void verifyOutgoing(SnapshotChunkProto chunk) throws IOException {
-        Path known = damaged;
-        if (known != null && Files.exists(known)) {
-            // Do not send all other files again only to fail at this one.
-            state.verifySaved(known);
-        }
-        damaged = null;
-        for (FileChunkProto part : chunk.getFileChunksList()) {
-            if (part.getOffset() == 0) {
-                Path file = group.resolve(part.getFilename());
-                try {
-                    state.verifySaved(file);
-                } catch (IOException e) {
-                    damaged = file;
-                    LogEvent.log(
-                            LOG.atError(),
-                            20_000_904,
-                            "Cannot send {file} to another member: {reason}. Step this member down and resync it",
-                            file,
-                            e.getMessage());
-                    throw e;
-                }
-            }
         }
     }
 }

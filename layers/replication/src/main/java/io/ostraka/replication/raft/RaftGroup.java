@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.replication.Fate;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -71,6 +73,8 @@ public final class RaftGroup implements ReplicaGroup {
      * @param noOp creates a primary's first entry, which must not change the state
      * @param electionTimeoutMillis the configured timeout, or 0 for an adaptive one
      * @param priority a member's priority according to the applied state. With 0, it never becomes primary.
+     * @param format the data format that the member's directory is stamped with
+     * @param background paces the sending of checkpoints
      */
     public record Settings(
             String name,
@@ -84,6 +88,8 @@ public final class RaftGroup implements ReplicaGroup {
             LongSupplier electionTimeoutMillis,
             ToDoubleFunction<RaftMember> priority,
             RaftLimits log,
+            IntSupplier format,
+            BackgroundScheduler background,
             Clock clock,
             Ids ids) {}
 
@@ -103,6 +109,7 @@ public final class RaftGroup implements ReplicaGroup {
     private final Membership membership;
     private final Elections elections;
     private final MemberLog log;
+    private final Checkpoints checkpoints;
     private volatile boolean closed;
     private volatile boolean removed;
     private volatile @Nullable Throwable failure;
@@ -133,8 +140,9 @@ public final class RaftGroup implements ReplicaGroup {
         LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory, settings.state());
         files = new RaftFiles(directory, settings.state(), retention, settings.clock());
+        checkpoints = new Checkpoints(settings, incarnation, configuration, files, retention);
         EntryApplier applier = new EntryApplier(
-                incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
+                incarnation, settings.state(), configuration, fates, checkpoints, incoming, files, new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
         Candidacy candidacy =
                 new Candidacy(settings.clock(), settings.times(), files::acceptsEntries, settings.priority());
@@ -149,7 +157,9 @@ public final class RaftGroup implements ReplicaGroup {
                 retention,
                 incoming,
                 files,
-                new CheckpointRenewal(() -> log().startCheckpoint(), retention, settings.clock()));
+                checkpoints,
+                settings.state(),
+                settings.background());
         parameters.put(MemberRpcType.CONTEXT, context, RaftContext.class);
         RaftProperties properties = RaftConfig.properties(settings.folder(), settings.times(), settings.log());
         RaftServer.Builder builder = RaftServer.newBuilder()
@@ -180,7 +190,7 @@ public final class RaftGroup implements ReplicaGroup {
         primary = new PrimaryRole(settings, context, batches, events);
         membership = new Membership(this::division, client, election, requests);
         elections = new Elections(this::division, client, candidacy, monitor, requests);
-        log = new MemberLog(settings, this::division, client, applier, files, events);
+        log = new MemberLog(settings, this::division, checkpoints, applier, files, events);
         submitter = Thread.ofPlatform()
                 .daemon()
                 .name("propose-" + settings.name())
@@ -374,12 +384,10 @@ public final class RaftGroup implements ReplicaGroup {
         }
 
         @Override
-        public void applied(long bytes, long entries) {
+        public boolean applied(long bytes, long entries) {
             boolean due = bytes >= settings.log().checkpointBytes()
                     || entries >= settings.log().checkpointEntries();
-            if (due) {
-                log.startCheckpoint();
-            }
+            return due && log.startTruncation();
         }
     }
 
@@ -461,6 +469,7 @@ public final class RaftGroup implements ReplicaGroup {
         queue.end();
         monitor.close();
         requests.stopInstalling();
+        checkpoints.close();
         CacheEviction.stop(server, groupId);
         try {
             server.close();
@@ -473,7 +482,6 @@ public final class RaftGroup implements ReplicaGroup {
                     failed);
         }
         join(submitter);
-        log.awaitCheckpoint();
         fates.unknown("this member is shutting down");
     }
 

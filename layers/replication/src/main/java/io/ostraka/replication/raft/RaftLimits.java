@@ -3,7 +3,7 @@ package io.ostraka.replication.raft;
 import io.ostraka.core.check.Check;
 
 /**
- * When a member saves its state, and how much of its log it keeps behind it.
+ * When a member flushes its store and truncates its log, and how much of the log it keeps.
  *
  * @param checkpointEntries after so many entries of the log
  * @param checkpointBytes or after so many bytes of them

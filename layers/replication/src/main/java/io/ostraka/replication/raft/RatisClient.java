@@ -18,7 +18,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftConfiguration;
@@ -101,11 +100,6 @@ final class RatisClient {
                 id,
                 to.map(member -> RaftPeerId.valueOf(member.toString())).orElse(null),
                 timeoutMillis)));
-    }
-
-    CompletableFuture<Void> takeCheckpoint(long timeoutMillis) {
-        return call(id -> server.snapshotManagementAsync(
-                SnapshotManagementRequest.newCreate(client, server.getId(), group, id, timeoutMillis)));
     }
 
     private CompletableFuture<Void> call(Call call) {

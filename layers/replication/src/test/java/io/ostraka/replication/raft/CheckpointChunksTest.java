@@ -26,7 +26,7 @@ class CheckpointChunksTest {
         List<FileInfo> files = List.of(
                 new FileInfo(Files.write(directory.resolve("large"), new byte[(1 << 20) + 1]), null),
                 new FileInfo(Files.createFile(directory.resolve("empty")), null));
-        return new CheckpointChunks("transfer", TermIndex.valueOf(1, 2), files, group);
+        return new CheckpointChunks("transfer", TermIndex.valueOf(1, 2), files, new FileState(group));
     }
 
     @Test
@@ -40,7 +40,11 @@ class CheckpointChunksTest {
                         + file.getData().size() + " " + chunk.getDone());
             }
         }
-        assertThat(read).containsExactly("0 sm/large 1048576 false", "1 sm/large 1 false", "2 sm/empty 0 true");
+        assertThat(read)
+                .containsExactly(
+                        "0 sm/checkpoint_1_2/large 1048576 false",
+                        "1 sm/checkpoint_1_2/large 1 false",
+                        "2 sm/checkpoint_1_2/empty 0 true");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.ostraka.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.file.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,13 +25,6 @@ class DamagedLeaderTest extends RaftFixture {
         for (int i = 0; i < megabytes; i++) {
             write(leader, "x".repeat(1 << 20));
         }
-    }
-
-    private void restart() throws InterruptedException {
-        leader.state.write();
-        leader.stop();
-        leader.reopen();
-        leader(List.of(leader));
     }
 
     private void assertNewMemberCatchesUp() throws Exception {
@@ -71,56 +62,23 @@ class DamagedLeaderTest extends RaftFixture {
         assertNewMemberCatchesUp();
     }
 
-    @Test
-    void aSecondCheckpointFollowsIfTheLogAfterTheFirstIsUnreadable() throws Exception {
-        kept = 0;
-        start(6);
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        for (int i = 0; i < 24; i++) {
-            write(leader, "x".repeat(1 << 20));
-        }
-        for (Path segment : leader.group.files().closedSegments()) {
-            Files.write(segment, new byte[0]);
-        }
-        assertNewMemberCatchesUp();
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"file", "file before a restart", "directory"})
-    void anIncompleteCheckpointIsReplaced(String lost) throws Exception {
-        kept = 0;
-        start(6);
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        write(leader, "after");
-        until(leader.group.log()::isIdle);
-        Path table = leader.group.files().checkpointFiles().getFirst();
-        Directories.delete(lost.equals("directory") ? table.getParent().getParent() : table);
-        if (lost.endsWith("restart")) {
-            restart();
-        }
-        assertThat(leader.group.log().missingFiles()).contains(table);
+    @ValueSource(strings = {"deleted", "emptied", "truncated"})
+    void aCheckpointThatIsDamagedDuringItsTransferIsReplaced(String damage) throws Exception {
+        start(1);
+        leader.group.log().truncate();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.RESUME && leader.state.saves() == 1) {
+                Path table = leader.list("tmp").getFirst().resolve(FileState.TABLES.getLast());
+                if (damage.equals("deleted")) {
+                    Files.delete(table);
+                } else {
+                    Files.write(table, new byte[damage.equals("truncated") ? 1 : 0]);
+                }
+            }
+            return request;
+        };
         assertNewMemberCatchesUp();
-        assertThat(leader.group.log().missingFiles()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"truncated", "emptied before a restart", "unreadable table"})
-    void aDamagedCheckpointIsReplacedEvenDuringItsTransfer(String damage) throws Exception {
-        kept = 0;
-        start(6);
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        write(leader, "after");
-        until(leader.group.log()::isIdle);
-        List<Path> files = leader.group.files().checkpointFiles();
-        if (damage.equals("unreadable table")) {
-            Files.delete(files.getFirst());
-            Files.createDirectory(files.getFirst());
-        } else {
-            Files.write(files.getLast(), new byte[damage.equals("truncated") ? 1 : 0]);
-        }
-        if (damage.endsWith("restart")) {
-            restart();
-        }
-        assertNewMemberCatchesUp();
+        assertThat(leader.state.saves()).isEqualTo(2);
     }
 }

@@ -111,14 +111,15 @@ final class FileState implements ReplicatedState {
         beforeApply = action;
     }
 
-    /** Replaces the preparation of each checkpoint. */
-    void onPrepareSave(Runnable action) {
+    /** Replaces the action before each flush or checkpoint. */
+    void beforeFlush(Runnable action) {
         preparation = action;
     }
 
     @Override
-    public void prepareSave() {
+    public void flush() {
         preparation.run();
+        write();
     }
 
     synchronized int saves() {
@@ -126,7 +127,12 @@ final class FileState implements ReplicatedState {
     }
 
     @Override
-    public synchronized void save(Path folder) {
+    public LogPosition save(Path folder) {
+        preparation.run();
+        return copyTo(folder);
+    }
+
+    private synchronized LogPosition copyTo(Path folder) {
         try {
             Files.createDirectories(folder);
             for (String table : TABLES) {
@@ -137,6 +143,7 @@ final class FileState implements ReplicatedState {
         }
         write(folder.resolve(FILE));
         saves++;
+        return applied;
     }
 
     @Override
@@ -148,7 +155,7 @@ final class FileState implements ReplicatedState {
 
     @Override
     public void verifySaved(Path table) throws IOException {
-        if (Files.size(table) == 0) {
+        if (IncomingCheckpoint.isTable(table) && Files.size(table) == 0) {
             throw new IOException(table + " is empty");
         }
     }

@@ -3,12 +3,16 @@ package io.ostraka.replication.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicationLimits;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +71,8 @@ abstract class RaftFixture {
                     () -> electionTimeout,
                     member -> priorityZero.contains(member.id()) ? 0 : 1,
                     new RaftLimits(1_000_000, checkpointBytes, kept, (long) kept << 20, 4 << 20),
+                    () -> format,
+                    new BackgroundScheduler(Clock.SYSTEM),
                     Clock.SYSTEM,
                     Ids.system());
         }
@@ -88,6 +94,15 @@ abstract class RaftFixture {
             group.watch(RaftFixture.this::wake);
         }
 
+        /** Lists a subdirectory of the group's directory. */
+        List<Path> list(String directory) {
+            try {
+                return Directories.list(folder.resolve("raft", INCARNATION.toString(), directory), ".*");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         void stop() {
             nodes.remove(id);
             group.close();
@@ -98,6 +113,7 @@ abstract class RaftFixture {
     Path temporary;
 
     final Map<UUID, Node> nodes = new ConcurrentHashMap<>();
+    volatile int format = DataFormat.LATEST;
     int kept = 10_000;
     RaftTimes times = TIMES;
     volatile long electionTimeout;

@@ -283,7 +283,7 @@ class RaftGroupTest extends RaftFixture {
         Path oldest = leader.group.files().closedSegments().getFirst();
         leader.group.files().setDiskLow(true);
         assertThat(leader.group.files().excessSegments()).contains(oldest);
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().truncate();
         until(() -> !Files.exists(oldest));
 
         restarted.reopen();
@@ -304,10 +304,10 @@ class RaftGroupTest extends RaftFixture {
         for (int i = 0; i < 10; i++) {
             write(leader, "x".repeat(1 << 20));
         }
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().truncate();
         write(leader, "last");
         until(() -> other.state.texts().size() == 11);
-        other.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        other.group.log().truncate();
         Set<String> transfers = ConcurrentHashMap.newKeySet();
         intercept = (_, request) -> {
             if (request[0] == RaftMessages.SNAPSHOT) {
@@ -370,28 +370,6 @@ class RaftGroupTest extends RaftFixture {
         until(() -> low.state.texts().size() == 21);
     }
 
-    @Test
-    void writesCommitWhileACheckpointIsPrepared() throws Exception {
-        checkpointBytes = 100_000;
-        Node node = new Node(1);
-        CompletableFuture<Void> preparing = new CompletableFuture<>();
-        CompletableFuture<Void> prepared = new CompletableFuture<>();
-        node.state.onPrepareSave(() -> {
-            preparing.complete(null);
-            prepared.join();
-        });
-        node.create(List.of(node.member()));
-        try {
-            write(leader(List.of(node)), "x".repeat(200_000));
-            preparing.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            write(node, "meanwhile");
-            assertThat(node.state.saves()).isZero();
-        } finally {
-            prepared.complete(null);
-        }
-        until(() -> node.state.saves() == 1);
-    }
-
     private int restoresOfAMemberThatWasAway() throws Exception {
         List<Node> all = three();
         Node leader = leader(all);
@@ -406,7 +384,7 @@ class RaftGroupTest extends RaftFixture {
                 assertThat(fate.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(Fate.Applied.class);
             }
         }
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().truncate();
         away.reopen();
         until(() -> {
             all.forEach(node -> assertThat(node.group.failure()).isEmpty());
@@ -525,7 +503,7 @@ class RaftGroupTest extends RaftFixture {
         for (int i = 0; i < 12; i++) {
             write(only, i + "x".repeat(1 << 20)); // several files of the log
         }
-        only.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        only.group.log().truncate();
         until(() -> !isThere(only, "log_0-"));
         Path conf = file(only, "raft-meta.conf");
         byte[] whole = Files.readAllBytes(conf);
@@ -562,7 +540,7 @@ class RaftGroupTest extends RaftFixture {
         for (int i = 0; i < 12; i++) {
             write(first, i + "x".repeat(1 << 20));
         }
-        first.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        first.group.log().truncate();
         until(() -> !isThere(first, "log_0-"));
         second.stop();
         for (boolean both : List.of(true, false)) {

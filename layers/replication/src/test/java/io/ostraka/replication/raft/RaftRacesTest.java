@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -55,12 +56,12 @@ class RaftRacesTest extends RaftFixture {
         write(leader, "after");
     }
 
-    /** Starts a group whose log has a checkpoint, then two large entries, then its newest configuration. */
+    /** Starts a group whose log has a base, then two large entries, then its newest configuration. */
     private Node leaderElectedAfterItsCheckpoint() throws Exception {
         Node leader = new Node(1);
         leader.create(List.of(leader.member()));
         write(leader(List.of(leader)), "saved");
-        leader.group.log().save().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        leader.group.log().truncate();
         write(leader, "x".repeat(2 << 20));
         leader.stop();
         leader.reopen();
@@ -100,6 +101,15 @@ class RaftRacesTest extends RaftFixture {
         added.create(List.of());
         Set<Integer> sizes = ConcurrentHashMap.newKeySet();
         intercept = (_, request) -> {
+            if (request[0] == RaftMessages.SNAPSHOT) {
+                // An earlier release can send a checkpoint that is older than its configuration.
+                var chunk = InstallSnapshotRequestProto.parseFrom(RaftMessages.body(request)).toBuilder();
+                chunk.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(1_000);
+                if (chunk.getSnapshotChunk().getDone()) {
+                    leader.group.propose(leadership(leader), new byte[3 << 20]).join();
+                }
+                return RaftMessages.encode(RaftMessages.SNAPSHOT, chunk.build());
+            }
             if (request[0] == RaftMessages.APPEND && request.length > 10_000) {
                 sizes.add(added.group.membership().members().size());
             }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -26,7 +27,7 @@ public final class StoreIntegrity {
     /** The manifest's name and synced length. It is made durable before any part of the journal is discarded. */
     private static final String MANIFEST_LENGTH = "ostraka.manifest";
 
-    /** Exists from a storage failure until the table files have been verified. */
+    /** Holds the error of a failure that damage caused, until the table files have been verified. */
     private static final String FAILED = "ostraka.failed";
 
     private static final String CURRENT_TEXT = "MANIFEST-\\d+\n";
@@ -127,6 +128,9 @@ public final class StoreIntegrity {
 
     /** Durably records how much of an open store's manifest is synced. */
     public static void recordOpen(Path directory, RocksDB store) throws IOException, RocksDBException {
+        if (isRecorded(directory)) {
+            return;
+        }
         RocksDB.LiveFiles live = store.getLiveFiles(false);
         String manifest = live.files.stream()
                 .filter(name -> name.startsWith("/MANIFEST-"))
@@ -136,6 +140,15 @@ public final class StoreIntegrity {
         if (!line.equals(text(directory.resolve(MANIFEST_LENGTH)))) {
             Durable.replace(directory.resolve(MANIFEST_LENGTH), line);
         }
+    }
+
+    /** Avoids asking RocksDB, which lists all tables under its mutex. The manifest can roll over to a new file at any time. */
+    private static boolean isRecorded(Path directory) throws IOException {
+        String current = text(directory.resolve("CURRENT"));
+        String name = current.strip();
+        return current.matches(CURRENT_TEXT)
+                && text(directory.resolve(MANIFEST_LENGTH))
+                        .equals(name + " " + directory.resolve(name).toFile().length() + " open");
     }
 
     /** Records the manifest of a closed store or a checkpoint. */
@@ -150,30 +163,54 @@ public final class StoreIntegrity {
         }
     }
 
-    public static void recordFailure(Path directory) {
+    /** Makes the next start verify the tables that an error names, or all tables if it names none. */
+    public static void recordDamage(Path directory, String error) {
         try {
-            Files.writeString(directory.resolve(FAILED), "");
+            Files.writeString(directory.resolve(FAILED), error);
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_065, "Cannot record the storage failure in {directory}", directory, e);
         }
     }
 
-    /** Verifies every block of a store that has failed or is at most {@code limitBytes} large; 0 verifies nothing. */
+    /**
+     * Verifies every block of a store of at most {@code limitBytes}; 0 verifies nothing. A larger store is left to the scrubber,
+     * except after {@link #recordDamage}.
+     */
     public static void verifyTables(Path directory, RocksDB store, long limitBytes)
             throws IOException, RocksDBException {
-        long bytes = Directories.list(directory, TABLES).stream()
-                .mapToLong(file -> file.toFile().length())
-                .sum();
-        if (limitBytes > 0 && (bytes <= limitBytes || Files.exists(directory.resolve(FAILED)))) {
+        if (limitBytes <= 0) {
+            return;
+        }
+        String error = text(directory.resolve(FAILED));
+        List<Path> named = Pattern.compile(TABLES)
+                .matcher(error)
+                .results()
+                .map(name -> directory.resolve(name.group()))
+                .toList();
+        if (store.getAggregatedLongProperty("rocksdb.live-sst-files-size") <= limitBytes
+                || (named.isEmpty() && !error.isEmpty())) {
             try {
                 store.verifyChecksum();
             } catch (RocksDBException e) {
-                IOException failure = damaged(directory, "contains an unreadable table file (" + e.getMessage() + ")");
-                failure.initCause(e);
-                throw failure;
+                throw unreadableTable(directory, e);
             }
-            Directories.delete(directory.resolve(FAILED));
         }
+        for (Path table : named) {
+            try {
+                TableFiles.verifyUnmapped(table);
+            } catch (IOException e) {
+                if (store.getLiveFiles(false).files.contains("/" + table.getFileName())) {
+                    throw unreadableTable(directory, e);
+                }
+            }
+        }
+        Directories.delete(directory.resolve(FAILED));
+    }
+
+    private static IOException unreadableTable(Path directory, Exception cause) {
+        IOException failure = damaged(directory, "contains an unreadable table file (" + cause.getMessage() + ")");
+        failure.initCause(cause);
+        return failure;
     }
 
     /** RocksDB reports some damage to a table file without its name, or blames the manifest. */

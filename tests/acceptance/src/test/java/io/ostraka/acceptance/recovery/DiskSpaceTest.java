@@ -142,11 +142,6 @@ class DiskSpaceTest {
         data.insertMany(documents(0, 200, 60_000));
         for (Node node : nodes) {
             node.admin().run("{fsync: 1}");
-            node.process()
-                    .member()
-                    .set()
-                    .raft()
-                    .ifPresent(raft -> raft.log().save().join());
             node.admin().run(FULL);
             Awaiting.await(() -> tableBytes(node).orElse(0) > 24_000_000);
         }

@@ -266,7 +266,7 @@ class MemberReplacementTest {
 
     @Test
     @Tag("long")
-    void aMemberThatFailsToRestoreItsCheckpointIsResynced() throws IOException {
+    void aMemberWhoseStoreIsOlderThanItsLogIsResynced() throws IOException {
         List<Node> nodes = start(3);
         Node damaged = nodes.getLast();
         Awaiting.await(() -> Files.exists(damaged.directory().resolve("ostraka.hosts")));
@@ -274,14 +274,9 @@ class MemberReplacementTest {
         data(nodes.getFirst().client()).insertMany(documents(100, 110, 10));
         awaitCopy(nodes.getFirst(), damaged);
         var group = damaged.process().member().set().raft().orElseThrow();
-        group.log().save().join();
+        group.log().truncate();
         damaged.close();
         LocalMembers.copy(older.resolve("db"), damaged.directory().resolve("db"));
-        for (Path file : group.files().checkpointFiles()) {
-            if (file.toString().endsWith(".sst")) {
-                Files.delete(file);
-            }
-        }
         awaitCopy(nodes.getFirst(), members.restart(damaged));
     }
 

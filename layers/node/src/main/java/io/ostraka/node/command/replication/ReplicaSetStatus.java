@@ -185,6 +185,7 @@ public final class ReplicaSetStatus {
                 .append("syncSourceHost", new BsonString(source))
                 .append("syncSourceId", new BsonInt32(idOf(source, config)))
                 .append("infoMessage", infoMessage(MemberDisks.isPaused(told)));
+        set.syncProgress(other.host(), told).ifPresent(progress -> row.append("initialSyncStatus", progress));
         if (told.get("elected") instanceof BsonTimestamp elected) {
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
         }
