@@ -16,6 +16,9 @@ public interface ReplicatedState {
      */
     List<Long> apply(List<LogEntry> entries);
 
+    /** Reads into the caches what applying these proposals will read. Runs concurrently with the other methods. */
+    default void prefetch(List<byte[]> proposals) {}
+
     /** The position of the last entry applied, as it is stored. */
     LogPosition applied();
 

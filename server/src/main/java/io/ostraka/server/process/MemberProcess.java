@@ -26,6 +26,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.write.FlowControl;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftLimits;
@@ -304,7 +305,21 @@ public final class MemberProcess implements AutoCloseable {
 
     private List<Parameters.Parameter> parameters() {
         List<Parameters.Parameter> all = new ArrayList<>(member.parameters().table());
+        FlowControl flow = member.parts().proposer().flow();
         all.addAll(List.of(
+                Parameters.Parameter.flag("enableFlowControl", true, flow::setEnabled),
+                Parameters.Parameter.number(
+                        "flowControlTargetLagSeconds",
+                        FlowControl.DEFAULT_TARGET_LAG_SECONDS,
+                        1,
+                        Integer.MAX_VALUE,
+                        flow::setTargetLagSeconds),
+                Parameters.Parameter.number(
+                        "flowControlMinTicketsPerSecond",
+                        FlowControl.DEFAULT_MIN_TICKETS_PER_SECOND,
+                        1,
+                        Integer.MAX_VALUE,
+                        flow::setMinTicketsPerSecond),
                 diskReserve(),
                 keySampling(),
                 Parameters.Parameter.atStartup("strictStandalone", strictStandalone),

@@ -45,6 +45,7 @@ public final class StateMachine implements ReplicatedState {
     private final HybridClock clock;
     private final Optional<AppliedMark> mark;
     private final FailedEntries failed;
+    private final RecordPrefetcher prefetcher;
     private final Progress progress;
     private final WriteStatistics statistics = new WriteStatistics();
     private final ReentrantLock writing = new ReentrantLock();
@@ -62,6 +63,7 @@ public final class StateMachine implements ReplicatedState {
         this.engine = engine;
         this.clock = clock;
         this.mark = mark;
+        prefetcher = new RecordPrefetcher(engine);
         failed = new FailedEntries(engine.files().directory());
         log = CommitLog.external(engine);
         current = new Published(state, -1);
@@ -287,6 +289,11 @@ public final class StateMachine implements ReplicatedState {
     @Override
     public boolean hasRoom(long extraBytes) {
         return engine.files().hasRoom(extraBytes);
+    }
+
+    @Override
+    public void prefetch(List<byte[]> proposals) {
+        prefetcher.prefetch(proposals);
     }
 
     @Override

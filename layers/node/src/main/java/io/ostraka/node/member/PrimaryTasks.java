@@ -54,7 +54,7 @@ final class PrimaryTasks {
                                 operation)
                         .run());
         add("out-clean-up", operation -> new TemporaryCollectionCleaner(parts, operation).run());
-        add("member-disks", operation -> MemberDisks.watch(set, operation));
+        add("member-disks", operation -> MemberDisks.watch(set, parts.proposer().flow(), operation));
         add(
                 "time-series-metadata",
                 operation ->

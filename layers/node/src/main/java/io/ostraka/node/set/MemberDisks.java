@@ -1,6 +1,7 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.write.FlowControl;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.DiskAdmission.Report;
@@ -21,7 +22,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
-/** Carries the disk state of each secondary to the primary's {@link DiskAdmission}. */
+/** Carries the disk state of each secondary to the primary's {@link DiskAdmission}, and its applied time to {@link FlowControl}. */
 @NullMarked
 public final class MemberDisks {
     /** Whether the member's state is worse than {@code NORMAL}. */
@@ -44,13 +45,19 @@ public final class MemberDisks {
 
     private final ReplicaSet set;
     private final DiskAdmission admission;
+    private final FlowControl flow;
     private final Operation operation;
     private final Map<String, CompletableFuture<Void>> requests = new HashMap<>();
 
     /** The last reply of each reachable member, by host. */
     private final Map<String, Reply> replies = new ConcurrentHashMap<>();
 
-    private record Reply(MemberProbe probe, long admittedBefore) {
+    private record Reply(MemberProbe probe, long admittedBefore, long nanos, long primaryTime) {
+        FlowControl.Report progress() {
+            return new FlowControl.Report(
+                    probe.host(), probe.status().getTimestamp("ts").getValue(), nanos, primaryTime);
+        }
+
         Report report() {
             long window = probe.status()
                     .getInt64(WINDOW_FIELD, new BsonInt64(Long.MAX_VALUE))
@@ -61,8 +68,9 @@ public final class MemberDisks {
         }
     }
 
-    private MemberDisks(ReplicaSet set, Operation operation) {
+    private MemberDisks(ReplicaSet set, FlowControl flow, Operation operation) {
         this.set = set;
+        this.flow = flow;
         this.operation = operation;
         admission = set.parts().disk();
     }
@@ -88,14 +96,15 @@ public final class MemberDisks {
     }
 
     /** Polls the other voting members until the operation is killed. */
-    public static void watch(ReplicaSet set, Operation operation) {
-        MemberDisks disks = new MemberDisks(set, operation);
+    public static void watch(ReplicaSet set, FlowControl flow, Operation operation) {
+        MemberDisks disks = new MemberDisks(set, flow, operation);
         try {
             while (true) {
                 disks.runRound();
             }
         } finally {
             disks.admission.setReports(List.of(), 0);
+            flow.reset();
         }
     }
 
@@ -110,13 +119,18 @@ public final class MemberDisks {
         for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
             // A member in initial sync is configured to vote, but is not part of the majority yet.
             List<UUID> active = activeVoters().map(RaftMember::id).toList();
-            List<Report> reports = others.stream()
+            List<Reply> voters = others.stream()
                     .flatMap(host -> Stream.ofNullable(replies.get(host)))
                     .filter(reply -> active.contains(reply.probe().id())
                             && !reply.probe().isLocked())
-                    .map(Reply::report)
                     .toList();
-            admission.setReports(reports, Math.min(others.size() + 1, active.size()) / 2);
+            List<Report> reports = voters.stream().map(Reply::report).toList();
+            int needed = Math.min(others.size() + 1, active.size()) / 2;
+            admission.setReports(reports, needed);
+            flow.update(
+                    set.parts().views().time(),
+                    voters.stream().map(Reply::progress).toList(),
+                    needed);
             operation.sleep(FAST_POLL_INTERVAL);
             if (reports.stream().anyMatch(report -> report.state() != DiskState.NORMAL)
                     || admission.admittedBytes() - admitted >= BULK_WRITE_BYTES) {
@@ -160,11 +174,14 @@ public final class MemberDisks {
     }
 
     private void request(String host, long admitted) {
+        long nanos = set.parts().clock().nanos();
+        long time = set.parts().views().time();
         // A request for a configured member also tells an emptied process that this replica set counts on it.
         Optional<MemberProbe> probe = set.config()
                 .flatMap(config -> config.member(host))
                 .map(member -> set.about(member, operation).map(status -> new MemberProbe(host, status)))
                 .orElseGet(() -> MemberProbe.of(set, host, operation));
-        probe.ifPresentOrElse(found -> replies.put(host, new Reply(found, admitted)), () -> replies.remove(host));
+        probe.ifPresentOrElse(
+                found -> replies.put(host, new Reply(found, admitted, nanos, time)), () -> replies.remove(host));
     }
 }

@@ -33,6 +33,7 @@ public final class Proposer {
     private final DiskAdmission disk;
     private final PendingProposals pending;
     private final WriteGate gate = new WriteGate();
+    private final FlowControl flow;
 
     /** The size of the proposals that are not applied yet, whose disk space is still free. */
     private final AtomicLong pendingBytes = new AtomicLong();
@@ -45,6 +46,7 @@ public final class Proposer {
         this.group = group;
         this.clock = clock;
         this.disk = disk;
+        flow = new FlowControl(clock.source());
         pending = new PendingProposals(clock);
     }
 
@@ -71,6 +73,10 @@ public final class Proposer {
     /** Where writes are kept out while files are copied. */
     public WriteGate gate() {
         return gate;
+    }
+
+    public FlowControl flow() {
+        return flow;
     }
 
     public DiskAdmission disk() {
@@ -145,7 +151,8 @@ public final class Proposer {
 
     private CompletableFuture<Fate> submit(
             LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
-        enter(locks, operation, settled);
+        long tickets = FlowControl.tickets(changes);
+        enter(locks, tickets, operation, settled);
         operation.proposes();
         changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
@@ -160,6 +167,8 @@ public final class Proposer {
             for (ChangeList each : company.changes()) {
                 proposals.add(encode(each, locks.leadership()));
                 appliedBytes += each.patchedBytes();
+                var _ = flow.request(FlowControl.tickets(each));
+                tickets += FlowControl.tickets(each);
             }
         } catch (CommandException refused) {
             fate = CompletableFuture.completedFuture(new Fate.Refused(refused));
@@ -174,7 +183,9 @@ public final class Proposer {
         if (fate == null) {
             fate = group.propose(locks.leadership(), proposals, appliedBytes);
         }
+        long allTickets = tickets;
         CompletableFuture<Fate> released = fate.whenComplete((known, _) -> {
+            flow.applied(known instanceof Fate.Applied ? allTickets : 0);
             tracked.ended().complete(true);
             if (known != null) {
                 settled.accept(known);
@@ -232,8 +243,9 @@ public final class Proposer {
         }
     }
 
-    private void enter(LockSet locks, Operation operation, Consumer<Fate> settled) {
+    private void enter(LockSet locks, long tickets, Operation operation, Consumer<Fate> settled) {
         try {
+            flow.acquire(tickets, operation);
             gate.enter(locks.leadership(), operation);
         } catch (CommandException refused) {
             settled.accept(new Fate.Refused(refused));

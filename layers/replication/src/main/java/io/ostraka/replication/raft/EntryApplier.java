@@ -63,6 +63,8 @@ final class EntryApplier extends BaseStateMachine {
     private final PartialBatches partial = new PartialBatches();
     private final IncomingCheckpoint incoming;
     private final RaftFiles files;
+    private final LogReadAhead readAhead;
+    private RaftServer.Division division;
     private long bytesSinceTruncation;
     private long truncationIndex;
     private volatile long configurationTerm;
@@ -76,7 +78,9 @@ final class EntryApplier extends BaseStateMachine {
             Checkpoints checkpoints,
             IncomingCheckpoint incoming,
             RaftFiles files,
+            LogReadAhead readAhead,
             Events events) {
+        this.readAhead = readAhead;
         this.files = files;
         this.checkpoints = checkpoints;
         this.incoming = incoming;
@@ -90,6 +94,7 @@ final class EntryApplier extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        division = server.getDivision(group);
         files.term().install(storage);
         checkpoints.base().init(storage);
         getLifeCycle().startAndTransition(this::begin, IOException.class);
@@ -128,6 +133,7 @@ final class EntryApplier extends BaseStateMachine {
         }
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         recordReplayPoint();
+        readAhead.applied(logged.getIndex(), division);
         bytesSinceTruncation += data.size();
         if (partial.isEmpty() && events.applied(bytesSinceTruncation, logged.getIndex() - truncationIndex)) {
             bytesSinceTruncation = 0;

@@ -110,6 +110,7 @@ public final class RaftGroup implements ReplicaGroup {
     private final Elections elections;
     private final MemberLog log;
     private final Checkpoints checkpoints;
+    private final LogReadAhead readAhead;
     private volatile boolean closed;
     private volatile boolean removed;
     private volatile @Nullable Throwable failure;
@@ -141,8 +142,17 @@ public final class RaftGroup implements ReplicaGroup {
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory, settings.state());
         files = new RaftFiles(directory, settings.state(), retention, settings.clock());
         checkpoints = new Checkpoints(settings, incarnation, configuration, files, retention);
+        readAhead = new LogReadAhead(settings.name(), settings.state());
         EntryApplier applier = new EntryApplier(
-                incarnation, settings.state(), configuration, fates, checkpoints, incoming, files, new Observer());
+                incarnation,
+                settings.state(),
+                configuration,
+                fates,
+                checkpoints,
+                incoming,
+                files,
+                readAhead,
+                new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
         Candidacy candidacy =
                 new Candidacy(settings.clock(), settings.times(), files::acceptsEntries, settings.priority());
@@ -470,6 +480,7 @@ public final class RaftGroup implements ReplicaGroup {
         monitor.close();
         requests.stopInstalling();
         checkpoints.close();
+        readAhead.close();
         CacheEviction.stop(server, groupId);
         try {
             server.close();

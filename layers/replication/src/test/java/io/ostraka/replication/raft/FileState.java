@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /** Keeps the texts it was given, in order, in a file that outlives a group. */
@@ -23,6 +25,7 @@ final class FileState implements ReplicatedState {
 
     private final Path file;
     private final List<String> texts = new ArrayList<>();
+    private final Set<String> prefetched = ConcurrentHashMap.newKeySet();
     private LogPosition applied;
     private int restores;
     private int saves;
@@ -50,6 +53,17 @@ final class FileState implements ReplicatedState {
             applied = entry.position();
         }
         return entries.stream().map(entry -> (long) entry.proposal().length).toList();
+    }
+
+    @Override
+    public void prefetch(List<byte[]> proposals) {
+        proposals.stream()
+                .filter(proposal -> proposal.length < 100)
+                .forEach(proposal -> prefetched.add(new String(proposal, UTF_8)));
+    }
+
+    boolean hasPrefetched(String text) {
+        return prefetched.contains(text);
     }
 
     synchronized int restores() {

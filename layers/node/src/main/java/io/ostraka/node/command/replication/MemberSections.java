@@ -50,6 +50,7 @@ public final class MemberSections {
         sections.put(
                 "metrics",
                 () -> new BsonDocument("ttl", member.parameters().expiry().metrics()));
+        sections.put("flowControl", member.parts().proposer().flow()::status);
         sections.put("scrub", member.scrubber()::status);
         return sections;
     }
