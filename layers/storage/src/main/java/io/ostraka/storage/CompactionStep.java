@@ -13,10 +13,11 @@ import org.rocksdb.SstFileMetaData;
  *
  * @param end the key at which the step ends
  * @param outputBytes an estimate of the disk space that the step takes before it deletes its inputs
+ * @param rewritesLastLevel whether files of the last level are rewritten even if no file above overlaps them
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent")
-record CompactionStep(byte[] end, long outputBytes) {
+record CompactionStep(byte[] end, long outputBytes, boolean rewritesLastLevel) {
     private static final int FILES = 4;
 
     /** At least {@code deletedBytes} of the range are deleted or overwritten. */
@@ -56,10 +57,10 @@ record CompactionStep(byte[] end, long outputBytes) {
                             .mapToLong(SstFileMetaData::size)
                             .sum());
         }
-        return new CompactionStep(end, Math.clamp(family.size() - deletedBytes, 0, output));
+        return new CompactionStep(end, Math.clamp(family.size() - deletedBytes, 0, output), true);
     }
 
-    private static List<SstFileMetaData> overlapping(LevelMetaData level, byte[] from, byte[] to) {
+    static List<SstFileMetaData> overlapping(LevelMetaData level, byte[] from, byte[] to) {
         return level.files().stream()
                 .filter(file -> Arrays.compareUnsigned(file.largestKey(), from) >= 0
                         && Arrays.compareUnsigned(file.smallestKey(), to) <= 0)

@@ -299,12 +299,12 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Writes a range of keys anew without what was deleted. Ends early where this is closed meanwhile. */
-    void compact(Family family, byte[] from, byte[] to, Runnable checkCanceled) {
+    void compact(Family family, byte[] from, byte[] to, boolean rewriteLastLevel, Runnable checkCanceled) {
         use.readLock().lock();
         try {
             compactions.incrementAndGet();
             check();
-            new ManualCompaction(checkCanceled).run(opened, family, from, to);
+            new ManualCompaction(checkCanceled).run(opened, family, from, to, rewriteLastLevel);
             idle.closeAll();
         } catch (RocksDBException e) {
             if (!shuttingDown && !ManualCompaction.isIncomplete(e)) {

@@ -5,6 +5,7 @@ import io.ostraka.core.time.Clock;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -25,11 +26,13 @@ final class ManualCompaction {
     }
 
     /** Throws the check's error if the compaction was canceled. RocksDB then deletes its unfinished output. */
-    void run(StoreHandles store, Family family, byte[] from, byte[] to) throws RocksDBException {
+    void run(StoreHandles store, Family family, byte[] from, byte[] to, boolean rewriteLastLevel)
+            throws RocksDBException {
         check.run();
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
+                .setBottommostLevelCompaction(
+                        rewriteLastLevel ? BottommostLevelCompaction.kForceOptimized : BottommostLevelCompaction.kSkip)
                 .setCanceled(false)) {
             try {
                 var _ = Thread.ofPlatform().daemon().name("compaction-monitor").start(() -> {

@@ -326,6 +326,11 @@ public final class StoreFiles {
                         to,
                         Math.max(0, engine.estimatedBytes(family, from, to) - liveBytes),
                         liveBytes == 0));
+        compact(family, from, step, freeBytes, checkCanceled);
+        return step.end();
+    }
+
+    void compact(Family family, byte[] from, CompactionStep step, long freeBytes, Runnable checkCanceled) {
         compactingBytes.addAndGet(step.outputBytes());
         manualWork.readLock().lock();
         try {
@@ -338,7 +343,7 @@ public final class StoreFiles {
             }));
             checkRoomToCompact(freeBytes - engine.compactionGuard().reservedBytes());
             long keepFree = marginBytes() + Math.min((freeBytes - neededBytes()) / 2, 2 * MIN_FREE_BYTES);
-            engine.compact(family, from, step.end(), () -> {
+            engine.compact(family, from, step.end(), step.rewritesLastLevel(), () -> {
                 checkCanceled.run();
                 if (freezeRequested) {
                     throw frozenError("compact");
@@ -349,7 +354,7 @@ public final class StoreFiles {
                             "Compaction was canceled because the disk is nearly full");
                 }
             });
-            return step.end();
+
         } finally {
             manualWork.readLock().unlock();
             compactingBytes.addAndGet(-step.outputBytes());

@@ -47,7 +47,7 @@ class CompactionSpaceTest {
             assertThatThrownBy(() -> files.compactStep(
                             Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free, () -> {}))
                     .hasMessageContaining("free disk space");
-            assertThatThrownBy(() -> engine.compact(Family.RECORDS, records.start(), records.end(), () -> {
+            assertThatThrownBy(() -> engine.compact(Family.RECORDS, records.start(), records.end(), true, () -> {
                         throw ErrorCode.INTERRUPTED.because("canceled");
                     }))
                     .hasMessageContaining("canceled");

@@ -107,7 +107,7 @@ class DamagedFilesTest {
             var _ = engine.fail("Cannot write", new IOException("No space left on device"));
         }
         try (Engine engine = open()) {
-            assertThatThrownBy(() -> engine.compact(Family.RECORDS, STORE.start(), STORE.end(), () -> {}))
+            assertThatThrownBy(() -> engine.compact(Family.RECORDS, STORE.start(), STORE.end(), true, () -> {}))
                     .isInstanceOf(StorageFailure.class);
         }
         assertThatThrownBy(this::open).hasMessageContaining(table.toString());

@@ -29,7 +29,7 @@ class IdleIteratorTest {
                 for (boolean on = rows.first(); on; on = rows.next()) {
                     assertThat(engine.releaseIdleIterators()).isZero();
                     assertThat(engine.releaseIdleIterators()).isOne();
-                    engine.compact(Family.RECORDS, records.start(), records.end(), () -> {});
+                    engine.compact(Family.RECORDS, records.start(), records.end(), true, () -> {});
                     seen.add((int) rows.value()[0]);
                 }
                 assertThat(seen).containsExactly(1, 2, 3);
