@@ -1,5 +1,6 @@
 package io.ostraka.bench;
 
+import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.floor.RocksFloor;
 import io.ostraka.bench.lab.LabBench;
@@ -35,6 +36,7 @@ public final class Main {
             ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
             ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
+                   ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer
@@ -84,7 +86,8 @@ public final class Main {
             case "sync" -> SyncBench.run(Arrays.asList(rest));
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));
-            case "soak" -> SoakBench.run(Arrays.asList(rest));
+            case "size" -> SizeBench.run(Arrays.asList(rest));
+case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hot-shard" ->
                 HotShardBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "global" ->

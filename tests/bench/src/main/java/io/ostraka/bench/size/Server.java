@@ -1,0 +1,145 @@
+package io.ostraka.bench.size;
+
+import java.util.ArrayList;
+import com.mongodb.client.MongoCollection;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.net.ServerSocket;
+import java.util.stream.Stream;
+import io.ostraka.core.file.Directories;
+import java.nio.file.Files;
+import org.jspecify.annotations.NullMarked;
+import java.util.HashMap;
+import java.nio.file.NoSuchFileException;
+import com.mongodb.client.MongoClient;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import java.net.InetAddress;
+import io.ostraka.bench.processes.ProcessCluster;
+import com.mongodb.client.MongoClients;
+import org.bson.Document;
+
+/** A replica set member of Ostraka or MongoDB whose directory can outlast its process. Linux only. */
+@NullMarked
+final class Server implements AutoCloseable {
+    /** Gives Ostraka the smallest supported heap, 512 MB. */
+    private static final String MEMORY = "1280m";
+
+    private static final long TICK_MILLIS = 10;
+
+    final Path directory;
+    final String host;
+    final MongoClient client;
+    private final Process process;
+
+    Server(List<String> program, Path directory, int port, String... options) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        host = "127.0.0.1:" + port;
+        // Fails if the port is taken, so that the client cannot reach another server.
+        new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("--replSet", "rs", "--bind_ip", "127.0.0.1", "--port", Integer.toString(port),
+                "--dbpath", directory.toString(), "--oplogSize", "990"));
+        command.addAll(List.of(options));
+        if (!command.contains("--wiredTigerCacheSizeGB")) {
+            command.addAll(List.of("--wiredTigerCacheSizeGB", "0.5"));
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(Path.of(directory + ".log").toFile());
+        builder.environment().putIfAbsent("OSTRAKA_MEMORY", MEMORY);
+        process = builder.start();
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
+        client = MongoClients.create("mongodb://" + host + "/?directConnection=true&w=majority&serverSelectionTimeoutMS=180000");
+        admin("{ping: 1}");
+    }
+
+    /** Forms a replica set of this server and the others. */
+    void initiate(Server... others) {
+        admin("{replSetInitiate: " + configuration(1, others) + "}");
+        SizeBench.await(() -> isPrimary() || Stream.of(others).anyMatch(Server::isPrimary));
+    }
+
+    String configuration(int version, Server... others) {
+        return "{_id: 'rs', version: " + version + ", members: "
+                + IntStream.rangeClosed(0, others.length)
+                        .mapToObj(id -> "{_id: " + id + ", host: '" + (id == 0 ? host : others[id - 1].host) + "'}")
+                        .toList() + "}";
+    }
+
+    boolean isPrimary() {
+        return admin("{hello: 1}").getBoolean("isWritablePrimary");
+    }
+
+    Document admin(String command) {
+        return ProcessCluster.admin(client, command);
+    }
+
+    MongoCollection<BsonDocument> collection(String name) {
+        return client.getDatabase("bench").getCollection(name, BsonDocument.class);
+    }
+
+    long rocksdb(String figure) {
+        return admin("{serverStatus: 1}").getEmbedded(List.of("rocksdb", figure), Number.class).longValue();
+    }
+
+    long cpuMillis() {
+        return process.info().totalCpuDuration().orElseThrow().toMillis();
+    }
+
+    /** Returns the CPU time of each live thread, by its ID and name. */
+    Map<String, Long> threadMillis() throws IOException {
+        Map<String, Long> times = new HashMap<>();
+        for (Path task : Directories.list(proc("task"), ".*")) {
+            try {
+                String stat = Files.readString(task.resolve("stat"));
+                int end = stat.lastIndexOf(')') + 1;
+                String[] fields = stat.substring(end + 1).split(" ", -1);
+                times.put(stat.substring(0, end), (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS);
+            } catch (NoSuchFileException e) {
+                // The thread has ended.
+            }
+        }
+        return times;
+    }
+
+    long peakResidentMegabytes() throws IOException {
+        return counter("status", "VmHWM:") >> 10;
+    }
+
+    long deviceReadBytes() throws IOException {
+        return counter("io", "read_bytes:");
+    }
+
+    private long counter(String file, String name) throws IOException {
+        return Files.readAllLines(proc(file)).stream().filter(line -> line.startsWith(name))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+    }
+
+    private Path proc(String file) {
+        return Path.of("/proc", Long.toString(process.pid()), file);
+    }
+
+    /** Waits until compaction or eviction has ended. */
+    void awaitIdle() {
+        SizeBench.await(() -> {
+            long before = cpuMillis();
+            SizeBench.pause(1_000);
+            return cpuMillis() - before < 100;
+        });
+    }
+
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        process.destroy();
+        process.onExit().completeOnTimeout(process, 2, TimeUnit.MINUTES).join();
+        kill();
+    }
+}

@@ -1,0 +1,83 @@
+package io.ostraka.bench.size;
+
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import io.ostraka.core.check.Check;
+import io.ostraka.core.file.Directories;
+import com.google.errorprone.annotations.FormatMethod;
+import java.nio.file.Files;
+import org.jspecify.annotations.NullMarked;
+import io.ostraka.core.time.Clock;
+import org.slf4j.LoggerFactory;
+import java.util.Arrays;
+import java.util.Locale;
+
+/** {@code ostraka bench size}: data beyond the cache, and stand-ins for terabytes and many cores. */
+@NullMarked
+public final class SizeBench {
+    static final Path ROOT = Path.of("target", "size").toAbsolutePath();
+    private static final List<String> CASES = List.of("uncached", "files", "collections", "apply", "expiry", "failover");
+
+    private SizeBench() {}
+
+    /** Takes MongoDB's program directory, and the cases to run. */
+    public static void run(List<String> arguments) throws IOException {
+        List<String> cases = arguments.size() > 1 ? arguments.subList(1, arguments.size()) : CASES;
+        if (arguments.isEmpty() || !Files.isExecutable(Path.of(arguments.getFirst(), "mongod")) || !CASES.containsAll(cases)) {
+            throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod, then any of " + CASES);
+        }
+        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
+        for (String name : cases) {
+            deleteData();
+            switch (name) {
+                case "uncached" -> UncachedCase.run(Path.of(arguments.getFirst()));
+                case "files" -> ManyFilesCase.run();
+                case "collections" -> ManyCollectionsCase.run();
+                case "apply" -> ReplicationCases.applyShare();
+                case "expiry" -> ExpiryCase.run();
+                default -> ReplicationCases.failover();
+            }
+        }
+    }
+
+    /** Ports are fixed, because a kept directory names its own in the replica set configuration. */
+    static int port(int number) {
+        return Integer.getInteger("ostraka.firstPort", 28_600) + number;
+    }
+
+    static Server ostraka(int number, String... options) throws IOException {
+        return new Server(List.of(System.getProperty("ostraka.launcher", "./ostraka"), "mongod"),
+                ROOT.resolve("ostraka").resolve(Integer.toString(number)), port(number), options);
+    }
+
+    static void deleteData() throws IOException {
+        Directories.delete(ROOT.resolve("ostraka"));
+    }
+
+    static void await(BooleanSupplier condition) {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            Check.that(secondsSince(start) < 600, "a step of the benchmark ends in ten minutes");
+            pause(50);
+        }
+    }
+
+    static void pause(long millis) {
+        Clock.SYSTEM.pause(millis * 1_000_000);
+    }
+
+    static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+
+    static double median(double[] values) {
+        return Arrays.stream(values).sorted().toArray()[values.length / 2];
+    }
+
+    @FormatMethod
+    static void print(String format, Object... arguments) {
+        System.out.println(String.format(Locale.ROOT, format, arguments));
+    }
+}
