@@ -46,8 +46,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Held modules: each of these appears in one module's pom and nowhere else. -->
-    <bson.version>5.14.0</bson.version>
-    <driver.version>5.14.0</driver.version>
+    <bson.version>5.17.0</bson.version>
+    <driver.version>5.17.0</driver.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
     <big-math.version>2.3.2</big-math.version>

@@ -15,7 +15,7 @@ copy_program() {
   mkdir "$stage/examples"
   cp -R packaging/prometheus packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
   cp examples/*.js "$stage/examples"
-  cp "$target/bom.json" "$stage/sbom.cdx.json"
+  write_sbom
   # Copies, because Windows does not unpack links. The launchers choose the command by their own name.
   for program in mongod mongos; do
     cp "$stage/bin/ostraka" "$stage/bin/$program"
@@ -38,6 +38,20 @@ copy_licenses() {
   # Many jars carry no licence file. The SBOM has the standard text of each licence.
   awk -F'"' '$2 == "id" { id = $4 } $2 == "content" && length($4) > 256 && !seen[id]++ { print id, $4 }' "$target/bom.json" |
     while read -r id text; do base64 --decode <<< "$text" > "$stage/licenses/$id.txt"; done
+}
+
+# Ratis bundles Netty, BoringSSL and others in one jar, where Maven does not see them but scanners do.
+write_sbom() {
+  local directory=$target/embedded file
+  rm -rf "$directory" && mkdir "$directory"
+  (cd "$directory" && "$jdk/jar" xf "$target"/dependency/ratis-thirdparty-misc-*.jar META-INF/maven)
+  rm -r "$directory/META-INF/maven/org.apache.ratis"
+  for file in "$directory"/META-INF/maven/*/*/pom.properties; do
+    tr -d '\r' < "$file" | awk -F= '{ p[$1] = $2 } END {
+      printf "    {\"type\": \"library\", \"group\": \"%s\", \"name\": \"%s\", \"version\": \"%s\", ", p["groupId"], p["artifactId"], p["version"]
+      printf "\"purl\": \"pkg:maven/%s/%s@%s\", \"description\": \"Embedded in ratis-thirdparty-misc\"},\n", p["groupId"], p["artifactId"], p["version"] }'
+  done > "$directory/components"
+  sed "/^  \"components\" *: \[/r $directory/components" "$target/bom.json" > "$stage/sbom.cdx.json"
 }
 
 add_runtime() {

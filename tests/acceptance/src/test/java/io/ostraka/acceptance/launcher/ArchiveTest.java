@@ -105,6 +105,7 @@ class ArchiveTest {
                 .toJson();
         List<Path> jars = Directories.list(home.resolve("lib"), ".*-.*jar");
         assertThat(jars).isNotEmpty();
+        assertThat(sbom).contains("pkg:maven/io.netty/netty-handler@");
         for (Path jar : jars) {
             assertThat(sbom)
                     .withFailMessage("The SBOM lacks %s", jar)
