@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -93,11 +94,13 @@ public final class Batch implements AutoCloseable {
     }
 
     /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
-    void sortScatteredWrites() {
-        if (!deletesRanges) {
-            writes.computeIfPresent(Family.INDEX, (_, own) -> sorted(own));
-            writes.computeIfPresent(Family.UNDO, (_, own) -> sorted(own));
-        }
+    ForkedTask startSorting(Family family) {
+        List<Write> own = writes(family);
+        return new ForkedTask(own.size(), () -> {
+            if (!deletesRanges && own.size() > 1) {
+                Collections.copy(own, sorted(own));
+            }
+        });
     }
 
     /** Sorts each index separately, which takes one pass where its keys ascend. Writes of one key keep their order. */

@@ -2,6 +2,8 @@ package io.ostraka.storage;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -15,29 +17,39 @@ final class BatchEncoder {
 
     private static final int KEY_BYTES = 4 << 10;
     private static final int VALUE_BYTES = 1 << 20;
+    private static final EnumSet<Family> UNSORTED = EnumSet.complementOf(EnumSet.of(Family.INDEX, Family.UNDO));
 
     private record Buffers(ByteBuffer key, ByteBuffer value) {}
 
     private @Nullable Buffers buffers;
 
     WriteBatch encode(Batch batch, Function<Family, ColumnFamilyHandle> handles) throws RocksDBException {
-        batch.sortScatteredWrites();
+
         WriteBatch encoded = new WriteBatch(Math.toIntExact(batch.sizeBytes()));
         try {
-            for (Family family : Family.values()) {
-                ColumnFamilyHandle handle = handles.apply(family);
-                for (Batch.Write write : batch.writes(family)) {
-                    switch (write.kind()) {
-                        case PUT -> put(encoded, handle, write);
-                        case DELETE -> encoded.delete(handle, write.key());
-                        case DELETE_RANGE -> encoded.deleteRange(handle, write.key(), write.value());
+            try (ForkedTask _ = batch.startSorting(Family.UNDO)) {
+                try (ForkedTask _ = batch.startSorting(Family.INDEX)) {
+                    for (Family family : UNSORTED) {
+                        add(encoded, handles.apply(family), batch.writes(family));
                     }
                 }
+                add(encoded, handles.apply(Family.INDEX), batch.writes(Family.INDEX));
             }
+            add(encoded, handles.apply(Family.UNDO), batch.writes(Family.UNDO));
             return encoded;
         } catch (RocksDBException | RuntimeException | Error e) {
             encoded.close();
             throw e;
+        }
+    }
+
+    private void add(WriteBatch encoded, ColumnFamilyHandle family, List<Batch.Write> writes) throws RocksDBException {
+        for (Batch.Write write : writes) {
+            switch (write.kind()) {
+                case PUT -> put(encoded, family, write);
+                case DELETE -> encoded.delete(family, write.key());
+                case DELETE_RANGE -> encoded.deleteRange(family, write.key(), write.value());
+            }
         }
     }
 

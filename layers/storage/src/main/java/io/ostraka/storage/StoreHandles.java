@@ -42,10 +42,13 @@ record StoreHandles(
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException {
         boolean written = false;
-        try (WriteBatch encoded = encoder.encode(batch, this::handle)) {
+        long sequence = database.getLatestSequenceNumber() + 1;
+        // No snapshot sees the cached records until the write has advanced the sequence number.
+        try (ForkedTask caching =
+                        new ForkedTask(batch.writes(Family.RECORDS).size(), () -> cache.beforeWrite(batch, sequence));
+                WriteBatch encoded = encoder.encode(batch, this::handle)) {
             awaitDurable.run();
-            long sequence = database.getLatestSequenceNumber() + 1;
-            cache.beforeWrite(batch, sequence);
+            caching.join();
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
             database.write(how, encoded);
             written = true;

@@ -1,6 +1,5 @@
 package io.ostraka.bench;
 
-import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.floor.RocksFloor;
 import io.ostraka.bench.lab.LabBench;
@@ -21,6 +20,7 @@ import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.scale.ShardCountBench;
+import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.soak.SoakBench;
 import io.ostraka.bench.stream.StreamLatency;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ public final class Main {
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));
             case "size" -> SizeBench.run(Arrays.asList(rest));
-case "soak" -> SoakBench.run(Arrays.asList(rest));
+            case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hot-shard" ->
                 HotShardBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "global" ->

@@ -1,13 +1,13 @@
 package io.ostraka.bench.size;
 
-import java.util.function.Consumer;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.NullMarked;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import org.HdrHistogram.Histogram;
+import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.NullMarked;
 
 /** Runs an operation from several threads, without pauses. A failed operation fails the benchmark. */
 @NullMarked
@@ -27,13 +27,17 @@ final class Clients {
                 latencies.recordValue(System.nanoTime() - before);
             }
         });
-        return new Result(latencies.getTotalCount() / SizeBench.secondsSince(start),
-                latencies.getValueAtPercentile(99) / 1e6, latencies.getMaxValue() / 1e6);
+        return new Result(
+                latencies.getTotalCount() / SizeBench.secondsSince(start),
+                latencies.getValueAtPercentile(99) / 1e6,
+                latencies.getMaxValue() / 1e6);
     }
 
     static void inParallel(int threads, IntConsumer work) {
         CompletableFuture.allOf(IntStream.range(0, threads)
-                .mapToObj(thread -> CompletableFuture.runAsync(() -> work.accept(thread), Thread.ofPlatform()::start))
-                .toArray(CompletableFuture<?>[]::new)).join();
+                        .mapToObj(thread ->
+                                CompletableFuture.runAsync(() -> work.accept(thread), Thread.ofPlatform()::start))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 }

@@ -1,23 +1,23 @@
 package io.ostraka.bench.size;
 
-import java.util.SplittableRandom;
-import org.bson.BsonObjectId;
-import java.util.stream.LongStream;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Indexes;
+import com.mongodb.client.model.InsertManyOptions;
+import com.mongodb.client.model.Updates;
+import io.ostraka.core.check.Check;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
-import io.ostraka.core.check.Check;
-import org.bson.BsonDateTime;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.NullMarked;
-import org.bson.types.ObjectId;
-import com.mongodb.client.model.InsertManyOptions;
-import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonInt32;
-import com.mongodb.client.model.Indexes;
-import com.mongodb.client.model.Updates;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
 
 /** Log events of 1 KB from 20,000 tenants. An event follows from its number, and compresses to about half. */
 @NullMarked
@@ -27,7 +27,9 @@ final class Events {
     private Events() {}
 
     static BsonDocument key(long number) {
-        ByteBuffer id = ByteBuffer.allocate(12).putInt((int) (1_700_000_000 + number / 100)).putLong(number);
+        ByteBuffer id = ByteBuffer.allocate(12)
+                .putInt((int) (1_700_000_000 + number / 100))
+                .putLong(number);
         return new BsonDocument("_id", new BsonObjectId(new ObjectId(id.array())))
                 .append("tenant", new BsonInt32(new SplittableRandom(number).nextInt(20_000)));
     }
@@ -42,7 +44,9 @@ final class Events {
                 .append("status", new BsonInt32(random.nextInt(600)))
                 .append("views", new BsonInt32(0))
                 .append("payload", new BsonString(Base64.getEncoder().encodeToString(payload)))
-                .append("message", new BsonString(("request handled by worker " + random.nextInt(100, 999) + " ").repeat(16)));
+                .append(
+                        "message",
+                        new BsonString(("request handled by worker " + random.nextInt(100, 999) + " ").repeat(16)));
     }
 
     static List<BsonDocument> batch(long first, int count) {
@@ -70,6 +74,8 @@ final class Events {
     }
 
     static void update(MongoCollection<BsonDocument> events, long number) {
-        Check.that(events.updateOne(key(number), Updates.inc("views", 1)).getModifiedCount() == 1, "every event is updated");
+        Check.that(
+                events.updateOne(key(number), Updates.inc("views", 1)).getModifiedCount() == 1,
+                "every event is updated");
     }
 }

@@ -1,14 +1,14 @@
 package io.ostraka.bench.size;
 
+import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.Indexes;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
-import org.bson.BsonDateTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.time.Clock;
-import com.mongodb.client.model.Indexes;
-import com.mongodb.client.model.IndexOptions;
 
 /** Sends the same inserts to two members, of which one expires them, and compares what RocksDB writes. */
 @NullMarked
@@ -20,15 +20,21 @@ final class ExpiryCase {
 
     static void run() throws IOException {
         // Scaled down with the retention, which is usually far longer than both.
-        String[] periods = {"--setParameter", "ttlMonitorSleepSecs=2", "--setParameter", "minSnapshotHistoryWindowInSeconds=5"};
-        try (Server expiring = SizeBench.ostraka(0, periods); Server growing = SizeBench.ostraka(1, periods)) {
+        String[] periods = {
+            "--setParameter", "ttlMonitorSleepSecs=2", "--setParameter", "minSnapshotHistoryWindowInSeconds=5"
+        };
+        try (Server expiring = SizeBench.ostraka(0, periods);
+                Server growing = SizeBench.ostraka(1, periods)) {
             List<Server> both = List.of(expiring, growing);
             for (Server server : both) {
                 server.initiate();
                 server.collection("events").createIndex(Indexes.ascending("tenant", "_id"));
             }
             growing.collection("events").createIndex(Indexes.ascending("at"));
-            expiring.collection("events").createIndex(Indexes.ascending("at"), new IndexOptions().expireAfter(RETENTION_SECONDS, TimeUnit.SECONDS));
+            expiring.collection("events")
+                    .createIndex(
+                            Indexes.ascending("at"),
+                            new IndexOptions().expireAfter(RETENTION_SECONDS, TimeUnit.SECONDS));
             long batches = RETENTION_SECONDS * BATCHES_PER_SECOND;
             insert(both, 0, batches);
             long with = -written(expiring);
@@ -36,9 +42,13 @@ final class ExpiryCase {
             insert(both, batches, 3 * batches);
             with += written(expiring);
             without += written(growing);
-            SizeBench.print("Flushes and compactions write %d MB with expiry and %d MB without, ratio %.2f; %d and %d events remain",
-                    with >> 20, without >> 20, (double) with / without,
-                    expiring.collection("events").estimatedDocumentCount(), growing.collection("events").estimatedDocumentCount());
+            SizeBench.print(
+                    "Flushes and compactions write %d MB with expiry and %d MB without, ratio %.2f; %d and %d events remain",
+                    with >> 20,
+                    without >> 20,
+                    (double) with / without,
+                    expiring.collection("events").estimatedDocumentCount(),
+                    growing.collection("events").estimatedDocumentCount());
         }
     }
 

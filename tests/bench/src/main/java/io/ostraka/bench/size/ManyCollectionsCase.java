@@ -1,14 +1,14 @@
 package io.ostraka.bench.size;
 
+import com.mongodb.client.model.IndexModel;
+import com.mongodb.client.model.Indexes;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.NullMarked;
 import java.util.concurrent.CompletableFuture;
-import com.mongodb.client.model.Indexes;
-import com.mongodb.client.model.IndexModel;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /** Measures inserts beside catalog changes, and the idle CPU time, with 10,000 collections of three indexes. */
 @NullMarked
@@ -24,11 +24,15 @@ final class ManyCollectionsCase {
             server.initiate();
             Clients.inParallel(THREADS, thread -> {
                 for (int number = thread; number < COLLECTIONS; number += THREADS) {
-                    server.collection("c" + number).createIndexes(List.of(new IndexModel(Indexes.ascending("user")), new IndexModel(Indexes.ascending("at"))));
+                    server.collection("c" + number)
+                            .createIndexes(List.of(
+                                    new IndexModel(Indexes.ascending("user")),
+                                    new IndexModel(Indexes.ascending("at"))));
                 }
             });
             AtomicLong next = new AtomicLong();
-            Consumer<SplittableRandom> insert = random -> server.collection("c" + random.nextInt(COLLECTIONS)).insertOne(Events.event(next.incrementAndGet()));
+            Consumer<SplittableRandom> insert = random -> server.collection("c" + random.nextInt(COLLECTIONS))
+                    .insertOne(Events.event(next.incrementAndGet()));
             var _ = Clients.run(THREADS, 10, -1, insert);
             double[] alone = new double[3];
             double[] beside = new double[alone.length];
@@ -43,8 +47,11 @@ final class ManyCollectionsCase {
                 beside[round] = Clients.run(THREADS, SECONDS, round, insert).perSecond();
                 creating.join();
             }
-            SizeBench.print("Inserts per second: %.0f with a create each second, %.0f without, ratio %.2f",
-                    SizeBench.median(beside), SizeBench.median(alone), SizeBench.median(beside) / SizeBench.median(alone));
+            SizeBench.print(
+                    "Inserts per second: %.0f with a create each second, %.0f without, ratio %.2f",
+                    SizeBench.median(beside),
+                    SizeBench.median(alone),
+                    SizeBench.median(beside) / SizeBench.median(alone));
             SizeBench.pause(10_000);
             long before = server.cpuMillis();
             SizeBench.pause(60_000);

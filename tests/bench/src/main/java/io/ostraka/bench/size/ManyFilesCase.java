@@ -1,11 +1,11 @@
 package io.ostraka.bench.size;
 
 import java.io.IOException;
-import java.util.function.Consumer;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.NullMarked;
+import java.util.function.Consumer;
 import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
 
 /** Stands in for terabytes with as many table files, each of a few kilobytes. */
 @NullMarked
@@ -21,21 +21,26 @@ final class ManyFilesCase {
     }
 
     private static void measure(int files, int writeSeconds) throws IOException {
-        try (Server loading = SizeBench.ostraka(0, "--setParameter", "rocksdbOptions=target_file_size_base=4k;block_size=1k")) {
+        try (Server loading =
+                SizeBench.ostraka(0, "--setParameter", "rocksdbOptions=target_file_size_base=4k;block_size=1k")) {
             loading.initiate();
             long loaded = 0;
             for (int round = 0; loading.rocksdb("tableFiles") < files; round++) {
-                long more = Math.ceilDiv((files - loading.rocksdb("tableFiles")) * EVENTS_PER_FILE / 2, Events.BATCH) * Events.BATCH;
+                long more = Math.ceilDiv((files - loading.rocksdb("tableFiles")) * EVENTS_PER_FILE / 2, Events.BATCH)
+                        * Events.BATCH;
                 Events.load(loading.collection("old" + round), loaded, loaded + more);
                 loaded += more;
-                loading.client.getDatabase("bench").runCommand(new Document("compact", "old" + round).append("force", true));
+                loading.client
+                        .getDatabase("bench")
+                        .runCommand(new Document("compact", "old" + round).append("force", true));
                 loading.awaitIdle();
             }
         }
         long start = System.nanoTime();
         try (Server primary = SizeBench.ostraka(0)) {
             SizeBench.await(primary::isPrimary);
-            SizeBench.print("%d files: restart in %.1f s", primary.rocksdb("tableFiles"), SizeBench.secondsSince(start));
+            SizeBench.print(
+                    "%d files: restart in %.1f s", primary.rocksdb("tableFiles"), SizeBench.secondsSince(start));
             try (Server secondary = SizeBench.ostraka(1)) {
                 sync(primary, secondary);
                 if (writeSeconds > 0) {
@@ -57,11 +62,13 @@ final class ManyFilesCase {
 
     private static void write(Server primary, int seconds) {
         AtomicLong next = new AtomicLong();
-        Consumer<SplittableRandom> insert = _ -> primary.collection("new").insertMany(Events.batch(next.getAndAdd(50), 50));
+        Consumer<SplittableRandom> insert =
+                _ -> primary.collection("new").insertMany(Events.batch(next.getAndAdd(50), 50));
         var _ = Clients.run(1, 10, 0, insert);
         long before = next.get();
         Clients.Result result = Clients.run(1, seconds, 0, insert);
-        SizeBench.print("%d files after inserting %d MB: p99 %.0f ms, slowest write %.0f ms",
+        SizeBench.print(
+                "%d files after inserting %d MB: p99 %.0f ms, slowest write %.0f ms",
                 primary.rocksdb("tableFiles"), (next.get() - before) >> 10, result.p99Millis(), result.maxMillis());
     }
 }

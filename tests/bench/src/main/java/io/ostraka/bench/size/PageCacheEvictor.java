@@ -1,19 +1,20 @@
 package io.ostraka.bench.size;
 
-import java.nio.file.Path;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
-import java.nio.file.Files;
-import java.lang.invoke.MethodHandle;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.CompletableFuture;
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.ValueLayout;
-import java.lang.foreign.FunctionDescriptor;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /** Drops the data files of some directories from the page cache four times a second. It needs no privileges. */
 @NullMarked
@@ -27,21 +28,24 @@ final class PageCacheEvictor implements AutoCloseable {
     private volatile boolean closed;
 
     PageCacheEvictor(Server... servers) {
-        task = CompletableFuture.runAsync(() -> {
-            while (!closed) {
-                for (Server server : servers) {
-                    evict(server.directory);
-                    evict(server.directory.resolve("db"));
-                }
-                SizeBench.pause(250);
-            }
-        }, Thread.ofPlatform().daemon()::start);
+        task = CompletableFuture.runAsync(
+                () -> {
+                    while (!closed) {
+                        for (Server server : servers) {
+                            evict(server.directory);
+                            evict(server.directory.resolve("db"));
+                        }
+                        SizeBench.pause(250);
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
     }
 
     @SuppressWarnings("restricted")
     private static MethodHandle function(String name, MemoryLayout... arguments) {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(JAVA_INT, arguments));
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(JAVA_INT, arguments));
     }
 
     private static void evict(Path directory) {

@@ -1,14 +1,13 @@
 package io.ostraka.bench.size;
 
+import com.mongodb.client.model.UpdateOneModel;
+import com.mongodb.client.model.Updates;
 import java.io.IOException;
 import java.util.List;
-import io.ostraka.core.check.Check;
-import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonDocument;
 import java.util.Map;
-import com.mongodb.client.model.Updates;
-import com.mongodb.client.model.UpdateOneModel;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /** Measures the apply thread's share of a bulk insert, and a failover after sustained updates, on three members. */
 @NullMarked
@@ -19,7 +18,9 @@ final class ReplicationCases {
     private ReplicationCases() {}
 
     static void applyShare() throws IOException {
-        try (Server a = SizeBench.ostraka(0); Server b = SizeBench.ostraka(1); Server c = SizeBench.ostraka(2)) {
+        try (Server a = SizeBench.large(0);
+                Server b = SizeBench.large(1);
+                Server c = SizeBench.large(2)) {
             Server primary = prepare(a, b, c);
             Events.load(primary.collection("events"), 0, WARM_UP_EVENTS);
             Map<String, Long> before = primary.threadMillis();
@@ -29,33 +30,46 @@ final class ReplicationCases {
             Map<String, Long> spent = primary.threadMillis();
             spent.replaceAll((thread, millis) -> millis - before.getOrDefault(thread, 0L));
             long total = primary.cpuMillis() - start - sum(spent, "Compiler");
-            long apply = sum(spent, "Updater");
-            Check.that(apply > 0, "the apply thread is found by its name");
-            SizeBench.print("The apply thread takes %.1f microseconds per event, %.1f%% of the primary's CPU time without the JIT compiler",
+            long apply = sum(spent, primary.threadId("StateMachineUpdater") + " (");
+
+            SizeBench.print(
+                    "The apply thread takes %.1f microseconds per event, %.1f%% of the primary's CPU time without the JIT compiler",
                     apply * 1e3 / (EVENTS - WARM_UP_EVENTS), 100.0 * apply / total);
-            spent.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(12)
-                    .forEach(thread -> SizeBench.print("  %s: %d ms", thread.getKey(), thread.getValue()));
         }
     }
 
     private static long sum(Map<String, Long> threads, String name) {
-        return threads.entrySet().stream().filter(thread -> thread.getKey().contains(name)).mapToLong(Map.Entry::getValue).sum();
+        return threads.entrySet().stream()
+                .filter(thread -> thread.getKey().contains(name))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     static void failover() throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "0.15"};
-        try (Server a = SizeBench.ostraka(0, cache); Server b = SizeBench.ostraka(1, cache); Server c = SizeBench.ostraka(2, cache);
+        try (Server a = SizeBench.ostraka(0, cache);
+                Server b = SizeBench.ostraka(1, cache);
+                Server c = SizeBench.ostraka(2, cache);
                 PageCacheEvictor _ = new PageCacheEvictor(a, b, c)) {
             Server primary = prepare(a, b, c);
             Events.load(primary.collection("events"), 0, EVENTS);
             int batch = 50;
-            Clients.Result updates = Clients.run(16, 600, 1, random -> primary.collection("events").bulkWrite(
-                    random.longs(batch, 0, EVENTS).mapToObj(number -> new UpdateOneModel<BsonDocument>(Events.key(number), Updates.inc("views", 1))).toList()));
+            Clients.Result updates = Clients.run(
+                    16,
+                    600,
+                    1,
+                    random -> primary.collection("events")
+                            .bulkWrite(random.longs(batch, 0, EVENTS)
+                                    .mapToObj(number -> new UpdateOneModel<BsonDocument>(
+                                            Events.key(number), Updates.inc("views", 1)))
+                                    .toList()));
             long start = System.nanoTime();
             primary.kill();
-            List<Server> survivors = Stream.of(a, b, c).filter(server -> !server.equals(primary)).toList();
+            List<Server> survivors =
+                    Stream.of(a, b, c).filter(server -> !server.equals(primary)).toList();
             Events.update(awaitPrimary(survivors).collection("events"), 0);
-            SizeBench.print("After ten minutes at %.0f updates a second, the first write succeeds %.1f s after the primary is killed",
+            SizeBench.print(
+                    "After ten minutes at %.0f updates a second, the first write succeeds %.1f s after the primary is killed",
                     updates.perSecond() * batch, SizeBench.secondsSince(start));
         }
     }

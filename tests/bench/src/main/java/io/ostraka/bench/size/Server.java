@@ -1,32 +1,32 @@
 package io.ostraka.bench.size;
 
-import java.util.ArrayList;
-import com.mongodb.client.MongoCollection;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.net.ServerSocket;
-import java.util.stream.Stream;
-import io.ostraka.core.file.Directories;
-import java.nio.file.Files;
-import org.jspecify.annotations.NullMarked;
-import java.util.HashMap;
-import java.nio.file.NoSuchFileException;
 import com.mongodb.client.MongoClient;
-import java.util.concurrent.TimeUnit;
-import org.bson.BsonDocument;
-import java.net.InetAddress;
-import io.ostraka.bench.processes.ProcessCluster;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.core.file.Directories;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
 
 /** A replica set member of Ostraka or MongoDB whose directory can outlast its process. Linux only. */
 @NullMarked
 final class Server implements AutoCloseable {
-    /** Gives Ostraka the smallest supported heap, 512 MB. */
-    private static final String MEMORY = "1280m";
 
     private static final long TICK_MILLIS = 10;
 
@@ -41,18 +41,29 @@ final class Server implements AutoCloseable {
         // Fails if the port is taken, so that the client cannot reach another server.
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         List<String> command = new ArrayList<>(program);
-        command.addAll(List.of("--replSet", "rs", "--bind_ip", "127.0.0.1", "--port", Integer.toString(port),
-                "--dbpath", directory.toString(), "--oplogSize", "990"));
+        command.addAll(List.of(
+                "--replSet",
+                "rs",
+                "--bind_ip",
+                "127.0.0.1",
+                "--port",
+                Integer.toString(port),
+                "--dbpath",
+                directory.toString(),
+                "--oplogSize",
+                "990"));
         command.addAll(List.of(options));
         if (!command.contains("--wiredTigerCacheSizeGB")) {
             command.addAll(List.of("--wiredTigerCacheSizeGB", "0.5"));
         }
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
                 .redirectOutput(Path.of(directory + ".log").toFile());
-        builder.environment().putIfAbsent("OSTRAKA_MEMORY", MEMORY);
+
         process = builder.start();
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
-        client = MongoClients.create("mongodb://" + host + "/?directConnection=true&w=majority&serverSelectionTimeoutMS=180000");
+        client = MongoClients.create(
+                "mongodb://" + host + "/?directConnection=true&w=majority&serverSelectionTimeoutMS=180000");
         admin("{ping: 1}");
     }
 
@@ -66,7 +77,8 @@ final class Server implements AutoCloseable {
         return "{_id: 'rs', version: " + version + ", members: "
                 + IntStream.rangeClosed(0, others.length)
                         .mapToObj(id -> "{_id: " + id + ", host: '" + (id == 0 ? host : others[id - 1].host) + "'}")
-                        .toList() + "}";
+                        .toList()
+                + "}";
     }
 
     boolean isPrimary() {
@@ -82,7 +94,9 @@ final class Server implements AutoCloseable {
     }
 
     long rocksdb(String figure) {
-        return admin("{serverStatus: 1}").getEmbedded(List.of("rocksdb", figure), Number.class).longValue();
+        return admin("{serverStatus: 1}")
+                .getEmbedded(List.of("rocksdb", figure), Number.class)
+                .longValue();
     }
 
     long cpuMillis() {
@@ -97,12 +111,29 @@ final class Server implements AutoCloseable {
                 String stat = Files.readString(task.resolve("stat"));
                 int end = stat.lastIndexOf(')') + 1;
                 String[] fields = stat.substring(end + 1).split(" ", -1);
-                times.put(stat.substring(0, end), (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS);
+                times.put(
+                        stat.substring(0, end),
+                        (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS);
             } catch (NoSuchFileException e) {
                 // The thread has ended.
             }
         }
         return times;
+    }
+
+    /** Returns the ID of a Java thread by the end of its name, which Linux truncates. */
+    String threadId(String name) throws IOException {
+        Process dump = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(process.pid()),
+                        "Thread.print")
+                .start();
+        return Pattern.compile(name + "\".* nid=(\\d+)")
+                .matcher(new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 
     long peakResidentMegabytes() throws IOException {
@@ -114,8 +145,10 @@ final class Server implements AutoCloseable {
     }
 
     private long counter(String file, String name) throws IOException {
-        return Files.readAllLines(proc(file)).stream().filter(line -> line.startsWith(name))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+        return Files.readAllLines(proc(file)).stream()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
     }
 
     private Path proc(String file) {

@@ -1,32 +1,36 @@
 package io.ostraka.bench.size;
 
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
+import com.google.errorprone.annotations.FormatMethod;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
-import com.google.errorprone.annotations.FormatMethod;
-import java.nio.file.Files;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.time.Clock;
-import org.slf4j.LoggerFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
 
 /** {@code ostraka bench size}: data beyond the cache, and stand-ins for terabytes and many cores. */
 @NullMarked
 public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
-    private static final List<String> CASES = List.of("uncached", "files", "collections", "apply", "expiry", "failover");
+    private static final List<String> CASES =
+            List.of("uncached", "files", "collections", "apply", "expiry", "failover");
 
     private SizeBench() {}
 
     /** Takes MongoDB's program directory, and the cases to run. */
     public static void run(List<String> arguments) throws IOException {
         List<String> cases = arguments.size() > 1 ? arguments.subList(1, arguments.size()) : CASES;
-        if (arguments.isEmpty() || !Files.isExecutable(Path.of(arguments.getFirst(), "mongod")) || !CASES.containsAll(cases)) {
-            throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod, then any of " + CASES);
+        if (arguments.isEmpty()
+                || !Files.isExecutable(Path.of(arguments.getFirst(), "mongod"))
+                || !CASES.containsAll(cases)) {
+            throw new IllegalArgumentException(
+                    "Name the directory that contains MongoDB's mongod, then any of " + CASES);
         }
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         for (String name : cases) {
@@ -47,9 +51,26 @@ public final class SizeBench {
         return Integer.getInteger("ostraka.firstPort", 28_600) + number;
     }
 
+    /** Starts a member with the smallest supported heap, 512 MB. */
     static Server ostraka(int number, String... options) throws IOException {
-        return new Server(List.of(System.getProperty("ostraka.launcher", "./ostraka"), "mongod"),
-                ROOT.resolve("ostraka").resolve(Integer.toString(number)), port(number), options);
+        return start("1280m", number, options);
+    }
+
+    /** Starts a member whose garbage collection does not dominate its CPU time. */
+    static Server large(int number) throws IOException {
+        return start("6g", number);
+    }
+
+    private static Server start(String memory, int number, String... options) throws IOException {
+        return new Server(
+                List.of(
+                        "env",
+                        "OSTRAKA_MEMORY=" + memory,
+                        System.getProperty("ostraka.launcher", "./ostraka"),
+                        "mongod"),
+                ROOT.resolve("ostraka").resolve(Integer.toString(number)),
+                port(number),
+                options);
     }
 
     static void deleteData() throws IOException {

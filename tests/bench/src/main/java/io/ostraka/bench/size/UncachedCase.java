@@ -1,17 +1,17 @@
 package io.ostraka.bench.size;
 
 import com.mongodb.client.MongoCollection;
-import java.util.Objects;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
+import com.mongodb.client.model.Filters;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
+import java.io.IOException;
 import java.nio.file.Files;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonDocument;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
-import com.mongodb.client.model.Filters;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /** Compares finds, updates and a scan with MongoDB, on six times as much data as cache and without the page cache. */
 @NullMarked
@@ -33,11 +33,13 @@ final class UncachedCase {
                 PageCacheEvictor _ = new PageCacheEvictor(ours, theirs)) {
             SizeBench.await(() -> ours.isPrimary() && theirs.isPrimary());
             List<Server> both = List.of(ours, theirs);
-            SizeBench.print("Ostraka, then MongoDB %s", theirs.admin("{buildInfo: 1}").get("version"));
+            SizeBench.print(
+                    "Ostraka, then MongoDB %s", theirs.admin("{buildInfo: 1}").get("version"));
             compare("Find", both, Events::find);
             compare("Update", both, Events::update);
             compareScans(both);
-            SizeBench.print("Peak resident memory: %d and %d MB", ours.peakResidentMegabytes(), theirs.peakResidentMegabytes());
+            SizeBench.print(
+                    "Peak resident memory: %d and %d MB", ours.peakResidentMegabytes(), theirs.peakResidentMegabytes());
         }
     }
 
@@ -63,7 +65,9 @@ final class UncachedCase {
         server.awaitIdle();
     }
 
-    private static void compare(String name, List<Server> both, ObjLongConsumer<MongoCollection<BsonDocument>> operation) throws IOException {
+    private static void compare(
+            String name, List<Server> both, ObjLongConsumer<MongoCollection<BsonDocument>> operation)
+            throws IOException {
         double[][] rates = new double[2][ROUNDS];
         double[][] p99 = new double[2][ROUNDS];
         double[][] read = new double[2][ROUNDS];
@@ -73,7 +77,11 @@ final class UncachedCase {
                 MongoCollection<BsonDocument> events = server.collection("events");
                 int seconds = round < 0 ? 25 : 4;
                 long before = server.deviceReadBytes();
-                Clients.Result result = Clients.run(THREADS, seconds, Objects.hash(name, round), random -> operation.accept(events, random.nextLong(EVENTS)));
+                Clients.Result result = Clients.run(
+                        THREADS,
+                        seconds,
+                        Objects.hash(name, round),
+                        random -> operation.accept(events, random.nextLong(EVENTS)));
                 if (round >= 0) {
                     rates[side][round] = result.perSecond();
                     p99[side][round] = result.p99Millis();
@@ -103,6 +111,7 @@ final class UncachedCase {
     private static void report(String name, double[][] rounds, boolean lessIsBetter) {
         double ours = SizeBench.median(rounds[0]);
         double theirs = SizeBench.median(rounds[1]);
-        SizeBench.print("%s: %.1f and %.1f, ratio %.2f", name, ours, theirs, lessIsBetter ? theirs / ours : ours / theirs);
+        SizeBench.print(
+                "%s: %.1f and %.1f, ratio %.2f", name, ours, theirs, lessIsBetter ? theirs / ours : ours / theirs);
     }
 }
