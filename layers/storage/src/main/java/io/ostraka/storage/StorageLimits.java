@@ -4,6 +4,8 @@ import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Bounds of what all engines of one process use together.
@@ -82,6 +84,13 @@ public record StorageLimits(
             case WRITE_BUFFER_SIZE -> memtableBytes;
         };
         return overrides.getOrDefault(option, standard);
+    }
+
+    /** Returns all values in effect, in the syntax of {@code rocksdbOptions}. */
+    public String describeOptions() {
+        return Stream.of(RocksOption.values())
+                .map(option -> option.label() + "=" + option(option))
+                .collect(Collectors.joining(";"));
     }
 
     long recordCacheBytes() {

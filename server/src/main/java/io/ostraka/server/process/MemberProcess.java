@@ -58,6 +58,7 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -305,6 +306,10 @@ public final class MemberProcess implements AutoCloseable {
 
     private List<Parameters.Parameter> parameters() {
         List<Parameters.Parameter> all = new ArrayList<>(member.parameters().table());
+        // The store was opened with this value before the table existed.
+        BsonString rocksOptions = new BsonString(member.engine().limits().describeOptions());
+        all.add(new Parameters.Parameter(
+                "rocksdbOptions", () -> rocksOptions, _ -> rocksOptions, false, false, () -> true));
         FlowControl flow = member.parts().proposer().flow();
         all.addAll(List.of(
                 Parameters.Parameter.flag("enableFlowControl", true, flow::setEnabled),

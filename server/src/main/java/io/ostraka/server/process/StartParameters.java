@@ -25,7 +25,6 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
             "localLogicalSessionTimeoutMinutes",
             "enableTestCommands",
             "orphanCleanupDelaySecs",
-            "rocksdbOptions",
             "startupVerificationMegabytes");
 
     public StartParameters {

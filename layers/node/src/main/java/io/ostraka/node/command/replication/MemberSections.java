@@ -8,7 +8,6 @@ import io.ostraka.node.view.View;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.RocksOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -114,10 +113,6 @@ public final class MemberSections {
                 .append("retainedSnapshots", new BsonInt32(member.transactions().openCount()))
                 .append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
         engine.statistics().forEach((name, value) -> section.append(name, new BsonInt64(value)));
-        BsonDocument options = new BsonDocument();
-        for (RocksOption option : RocksOption.values()) {
-            options.append(option.label(), new BsonInt64(engine.limits().option(option)));
-        }
-        return section.append("options", options);
+        return section;
     }
 }
