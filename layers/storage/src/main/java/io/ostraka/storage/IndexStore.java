@@ -14,16 +14,33 @@ public record IndexStore(int ident) {
     /** The length of the key prefix in the Bloom filter: the ident and as much as an ObjectId takes. */
     static final int FILTERED_BYTES = 17;
 
+    /** Set in the ident of an index whose short KeyStrings are padded with zeros, so that the filter covers them too. */
+    public static final int PADDED = 1 << 30;
+
     private static final int BEFORE = 4;
     private static final int AFTER = RecordId.NUMBER_SIZE;
+
+    /** Returns an ident's position in the sequence that collections and indexes share. */
+    public static int serial(int ident) {
+        return ident & ~PADDED;
+    }
+
+    private int prefixLength(byte[] keyString) {
+        return Math.max(BEFORE + keyString.length, (ident & PADDED) == 0 ? 0 : FILTERED_BYTES);
+    }
+
+    /** Returns what precedes the record ID in the entries of a complete KeyString. */
+    public byte[] prefix(byte[] keyString) {
+        return Arrays.copyOf(from(keyString), prefixLength(keyString));
+    }
 
     public byte[] key(byte[] keyString, RecordId recordId) {
         byte[] id = recordId.toByteArray();
         Check.that(id.length == AFTER, "indexed records are numbered");
-        byte[] key = new byte[BEFORE + keyString.length + AFTER];
+        byte[] key = new byte[prefixLength(keyString) + AFTER];
         Keys.putInt(key, 0, ident);
         System.arraycopy(keyString, 0, key, BEFORE, keyString.length);
-        System.arraycopy(id, 0, key, BEFORE + keyString.length, AFTER);
+        System.arraycopy(id, 0, key, key.length - AFTER, AFTER);
         return key;
     }
 
@@ -32,7 +49,11 @@ public record IndexStore(int ident) {
     }
 
     public static byte[] keyString(byte[] key) {
-        return Arrays.copyOfRange(key, BEFORE, key.length - AFTER);
+        int end = key.length - AFTER;
+        while ((Keys.getInt(key, 0) & PADDED) != 0 && key[end - 1] == 0) {
+            end--; // No KeyString ends with a zero.
+        }
+        return Arrays.copyOfRange(key, BEFORE, end);
     }
 
     /** Where the entries of a KeyString, or of a prefix of one, begin. */

@@ -20,7 +20,7 @@ public final class KeyLookup implements AutoCloseable {
     /** Moves to the first record of a KeyString; false if it has none. */
     public boolean first(byte[] keyString) {
         wanted = keyString;
-        byte[] prefix = store.from(keyString);
+        byte[] prefix = store.prefix(keyString);
         return isEqual(rows.seekRange(prefix, Keys.after(prefix), false));
     }
 

@@ -17,19 +17,22 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
+import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexFilterTest {
     @TempDir
     Path directory;
 
     private final Random random = new Random(1);
-    private final IndexStore index = new IndexStore(7);
+    private IndexStore index = new IndexStore(7 | IndexStore.PADDED);
 
     private static byte[] keyOf(BsonValue value) {
         return KeyString.builder().add(value, false).build().bytes();
@@ -54,7 +57,9 @@ class IndexFilterTest {
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 Engine engine = Engine.open(directory, resources)) {
             List<Supplier<BsonValue>> kinds = List.of(
-                    () -> new BsonObjectId(new ObjectId(randomBytes(12))), () -> new BsonBinary(randomBytes(16)));
+                    () -> new BsonObjectId(new ObjectId(randomBytes(12))),
+                    () -> new BsonInt32(random.nextInt()),
+                    () -> new BsonBinary(randomBytes(16)));
             for (int file = 0; file < 3; file++) {
                 try (Batch batch = engine.batch()) {
                     for (int i = 1; i <= 2_000; i++) {
@@ -75,8 +80,10 @@ class IndexFilterTest {
         }
     }
 
-    @Test
-    void lookupsAndScansMatchAModelAcrossTablesAndKeyLengths() {
+    @ParameterizedTest
+    @ValueSource(ints = {7, 7 | IndexStore.PADDED})
+    void lookupsAndScansMatchAModelAcrossTablesAndKeyLengths(int ident) {
+        index = new IndexStore(ident);
         List<byte[]> keys = Stream.generate(
                         () -> keyOf(new BsonString("k".repeat(random.nextInt(16)) + random.nextInt(40))))
                 .limit(600)

@@ -3,6 +3,7 @@ package io.ostraka.core.key;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonValue;
 
 /**
@@ -79,5 +80,27 @@ public record KeyString(byte[] bytes, byte[] typeBits) implements Comparable<Key
         byte[] bound = Arrays.copyOf(values, values.length + 1);
         bound[values.length] = (byte) KeyCode.AFTER;
         return bound;
+    }
+
+    /** Returns the only key between two bounds, if they fix every field of an index with these directions. */
+    public static Optional<byte[]> onlyKeyBetween(byte[] low, byte[] high, boolean[] descending) {
+        int last = low.length - 1;
+        if (last < 1
+                || high.length != low.length
+                || Arrays.mismatch(low, high) != last
+                || low[last] != KeyCode.BEFORE
+                || high[last] != (byte) KeyCode.AFTER) {
+            return Optional.empty();
+        }
+        int end = 0;
+        for (boolean down : descending) {
+            if (end >= last) {
+                return Optional.empty();
+            }
+            end = valueEnd(low, end, down);
+        }
+        byte[] key = low.clone();
+        key[last] = KeyCode.END;
+        return end == last ? Optional.of(key) : Optional.empty();
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.node.catalog;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.storage.IndexStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class Catalog {
             case CatalogChange.SetOwnership(var ident, var ownership) ->
                 update(ident, entry -> entry.withOwnership(ownership));
             case CatalogChange.PutIndex(var ident, var index) ->
-                new Catalog(byIdent, byName, lookups, size, Math.max(highestIdent, index.ident()))
+                new Catalog(byIdent, byName, lookups, size, Math.max(highestIdent, IndexStore.serial(index.ident())))
                         .update(ident, entry -> entry.withIndex(index));
             case CatalogChange.DropIndex(var ident, var index) -> update(ident, entry -> entry.withoutIndex(index));
             case CatalogChange.AddMultikey(var ident, var index, var fields, var scanned) ->

@@ -10,6 +10,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
+import io.ostraka.storage.IndexStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +189,12 @@ public record CollectionEntry(
     /** The greatest of its idents. */
     int highestIdent() {
         return Math.max(
-                ident, indexes.stream().mapToInt(IndexEntry::ident).max().orElse(0));
+                ident,
+                indexes.stream()
+                        .mapToInt(IndexEntry::ident)
+                        .map(IndexStore::serial)
+                        .max()
+                        .orElse(0));
     }
 
     public BsonDocument toBson() {

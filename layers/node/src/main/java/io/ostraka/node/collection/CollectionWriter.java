@@ -117,13 +117,13 @@ public final class CollectionWriter {
             WriteParts parts, Term term, Namespace namespace, Definition definition, ChangeList changes) {
 
         UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
-        CollectionEntry entry =
-                CollectionEntry.fresh(term.nextIdent(), term.nextIdent(), namespace, uuid, definition.options());
+        CollectionEntry entry = CollectionEntry.fresh(
+                term.nextIdent(), term.nextIdent(IndexDefinition.ID), namespace, uuid, definition.options());
         entry = entry.withOwnership(definition.ownership());
         for (IndexDefinition index : definition.indexes()) {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(
-                        term.nextIdent(),
+                        term.nextIdent(index),
                         StoredFormat.assignKeyRules(parts.views(), entry, index),
                         IndexEntry.State.READY,
                         0));

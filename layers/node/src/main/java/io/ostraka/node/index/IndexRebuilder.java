@@ -36,7 +36,7 @@ final class IndexRebuilder {
         forEachOutdated((namespace, index) -> replace(
                 namespace,
                 index.ident(),
-                outdated -> outdated.rebuilding(parts.terms().current().nextIdent()),
+                outdated -> outdated.rebuilding(parts.terms().current().nextIdent(outdated.definition())),
                 operation));
         forEachOutdated((namespace, index) -> {
             LogEvent.log(

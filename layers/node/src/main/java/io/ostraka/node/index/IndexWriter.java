@@ -109,7 +109,7 @@ public final class IndexWriter {
                     entry.checkNoIndexBuild("rebuild the indexes of");
                     for (IndexEntry index :
                             entry.indexes().subList(1, entry.indexes().size())) {
-                        own.add(term.nextIdent());
+                        own.add(term.nextIdent(index.definition()));
                         changes.catalog(new CatalogChange.PutIndex(
                                 entry.ident(),
                                 new IndexEntry(own.getLast(), index.definition(), IndexEntry.State.BUILDING, 0)));
@@ -187,7 +187,10 @@ public final class IndexWriter {
                 DefinitionLimit.check(parts.views().catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
-                        term.nextIdent(), StoredFormat.assignKeyRules(parts.views(), entry, definition), state, 0);
+                        term.nextIdent(definition),
+                        StoredFormat.assignKeyRules(parts.views(), entry, definition),
+                        state,
+                        0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -220,7 +223,7 @@ public final class IndexWriter {
             Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
         DefinitionLimit.check(views.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
-                term.nextIdent(),
+                term.nextIdent(definition),
                 StoredFormat.assignKeyRules(views, collection, definition),
                 IndexEntry.State.READY,
                 0);

@@ -1,13 +1,16 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Keys;
 import io.ostraka.storage.Rows;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,10 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
     private final Iterator<IndexKeyRange> ranges;
     private final boolean backwards;
     private final boolean keys;
+
+    /** The directions of a unique index's fields, or null for another index. */
+    private final boolean @Nullable [] uniqueFields;
+
     private byte[] end = NOT_READ;
     /** The end of the last range, if the iterator runs on from one range to the next. */
     private final byte @Nullable [] commonEnd;
@@ -40,6 +47,9 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         this.ranges = ranges.iterator();
         this.backwards = backwards;
         this.keys = keys;
+        uniqueFields = index.isUnique() && index.definition().isOrdered()
+                ? index.definition().descending()
+                : null;
         commonEnd = !backwards && ranges.size() > FEW_RANGES && !rows.hasTombstones()
                 ? store.from(ranges.getLast().high())
                 : null;
@@ -50,8 +60,12 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         byte[] key = inRange ? keyInRange(advance()) : null;
         while (key == null && !closed && ranges.hasNext()) {
             IndexKeyRange range = ranges.next();
-            byte[] low = store.from(range.low());
-            byte[] high = store.from(range.high());
+            // Only bounds that include the key's padding let RocksDB use its Bloom filter.
+            Optional<byte[]> only = uniqueFields == null
+                    ? Optional.empty()
+                    : KeyString.onlyKeyBetween(range.low(), range.high(), uniqueFields);
+            byte[] low = only.isPresent() ? store.prefix(only.get()) : store.from(range.low());
+            byte[] high = only.isPresent() ? Keys.after(low) : store.from(range.high());
             end = backwards ? low : high;
             key = keyInRange(enter(low, high));
         }

@@ -14,6 +14,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordWatch;
 import java.util.Collections;
@@ -51,7 +52,8 @@ public final class Views {
     public void pruneCounters() {
         Catalog catalog = catalog();
 
-        Predicate<Integer> dropped = ident -> ident > 0 && ident <= catalog.highestIdent() && !catalog.uses(ident);
+        Predicate<Integer> dropped =
+                ident -> ident > 0 && IndexStore.serial(ident) <= catalog.highestIdent() && !catalog.uses(ident);
         learned.uses().removeIf(dropped);
         learned.scans().removeIf(dropped);
     }

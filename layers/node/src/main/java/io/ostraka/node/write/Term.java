@@ -1,12 +1,16 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.prepared.PreparedLocks;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
+import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
+import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,6 +96,14 @@ public final class Term {
     /** Returns an ident that was neither committed nor assigned in this term. */
     public int nextIdent() {
         return lastIdent.incrementAndGet();
+    }
+
+    /** Returns the ident of a new index, which also selects its key layout. */
+    public int nextIdent(IndexDefinition index) {
+        boolean padded = (index.isId() || index.unique())
+                && index.isOrdered()
+                && DataFormat.PADDED_UNIQUE_KEYS.isAllowedIn(StoredFormat.read(views));
+        return nextIdent() | (padded ? IndexStore.PADDED : 0);
     }
 
     /** A number for a write of many documents; see {@link io.ostraka.node.lock.LockSet#manyDocuments}. */
