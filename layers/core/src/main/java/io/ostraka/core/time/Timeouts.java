@@ -18,6 +18,7 @@ public enum Timeouts {
             Period.TEN_SECONDS,
             "Memory, while the queued messages keep others from being read",
             "`ExceededMemoryLimit`"),
+    FLOW_CONTROL(Period.FIVE_SECONDS, "[Flow control](deployment.md#flow-control)", "The write proceeds"),
     LOCK(
             Period.FIVE_MINUTES,
             "A lock, also one of a prepared transaction or a [conflicting](ddl.md#conflicts) DDL operation or migration",

@@ -153,8 +153,11 @@ public final class DiskMaintenance implements AutoCloseable {
             reclaimer.plan(low);
             engine.files().unlessFrozen(engine.files()::recordManifest);
         }
-        while (clock.nanos() - start < ROUND_NANOS && reclaimer.step(low)) {
+        for (long began = clock.nanos(); began - start < ROUND_NANOS && reclaimer.step(low); began = clock.nanos()) {
             operation.checkAlive();
+            if (!low) {
+                set.background().pace(began, operation);
+            }
         }
         Optional<RaftGroup> raft = set.raft();
         if (raft.isPresent()) {
@@ -173,6 +176,10 @@ public final class DiskMaintenance implements AutoCloseable {
                 && (raft.log().holdsCheckpoint() || size(raft.files().excessSegments().stream()) >= MIN_BYTES)
                 && raft.log().startTruncation()) {
             truncationNanos = clock.nanos();
+            if (raft.log().holdsCheckpoint()) {
+                // Before data format 7, deleted tables stay until a checkpoint at a later log position.
+                set.askForNoop(operation);
+            }
         }
     }
 

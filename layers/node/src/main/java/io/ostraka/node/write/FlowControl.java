@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -21,7 +22,6 @@ public final class FlowControl {
     public static final long DEFAULT_MIN_TICKETS_PER_SECOND = 100;
 
     private static final int UNLIMITED = 1_000_000_000;
-    private static final long MAX_WAIT_NANOS = 5_000_000_000L;
     private static final long POLL_NANOS = 100_000_000;
 
     /** Unused tickets stay available for this long. */
@@ -92,7 +92,7 @@ public final class FlowControl {
 
     synchronized long waitNanos(long turn, long beganNanos) {
         grant();
-        if (clock.nanos() - beganNanos >= MAX_WAIT_NANOS) {
+        if (clock.nanos() - beganNanos >= Timeouts.FLOW_CONTROL.nanos()) {
             granted = Math.max(granted, (double) turn);
         }
         return lagged ? (long) ((turn - granted) / limit * 1e9) : 0;

@@ -49,6 +49,8 @@ final class IncomingCheckpoint {
     /** The checkpoint index of each staged transfer that a full disk ended. */
     private final Map<Path, Long> aborted = new HashMap<>();
 
+    private int listedTablesHash;
+
     IncomingCheckpoint(Path group, ReplicatedState state) {
         this.state = state;
         this.group = group;
@@ -92,6 +94,11 @@ final class IncomingCheckpoint {
 
     /** Returns the listed tables that were received earlier, and deletes all others. A list marked done adds them to its transfer. */
     synchronized SnapshotChunkProto resume(SnapshotChunkProto tables) throws IOException {
+        if (listedTablesHash != tables.getFileChunksList().hashCode()) {
+            // After a compaction, a checkpoint can be smaller than one with the same index that filled the disk.
+            listedTablesHash = tables.getFileChunksList().hashCode();
+            deleteOtherTransfers(tables);
+        }
         SnapshotChunkProto.Builder kept = SnapshotChunkProto.newBuilder();
         Set<Path> obsolete = new HashSet<>(Directories.list(received, ".*"));
         for (FileChunkProto table : tables.getFileChunksList()) {
