@@ -153,7 +153,7 @@ public final class DiskMaintenance implements AutoCloseable {
             reclaimer.plan(low);
             engine.files().unlessFrozen(engine.files()::recordManifest);
         }
-        for (long began = clock.nanos(); began - start < ROUND_NANOS && reclaimer.step(low); began = clock.nanos()) {
+        for (long began = clock.nanos(); began - start < ROUND_NANOS && reclaimer.step(); began = clock.nanos()) {
             operation.checkAlive();
             if (!low) {
                 set.background().pace(began, operation);

@@ -126,7 +126,7 @@ final class SpaceReclaimer {
     }
 
     /** Compacts at most a few files, and returns false if no job can run now. Jobs take turns. */
-    boolean step(boolean diskLow) {
+    boolean step() {
         for (int left = jobs.size(); left > 0; left--) {
             Job job = jobs.sequencedValues().getFirst();
             jobs.putLast(job.garbage.key(), job);
