@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
@@ -21,6 +22,7 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import java.util.ArrayList;
 import java.util.List;
+import org.bson.BsonString;
 
 /**
  * {@code listCollections}: the collections of a database as a cursor.
@@ -48,7 +50,7 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
         List<RawDocument> shown;
         try (View view = reading.openForListing(operation, request.database());
                 ListingMemory memory = new ListingMemory()) {
-            List<ReadableCollection> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
+            List<ReadableCollection> all = new ArrayList<>(candidates(view.catalog(), request));
             views.shown().values().stream()
                     .map(ShownCollection::entry)
                     .filter(entry -> entry.namespace().database().equals(request.database()))
@@ -70,6 +72,14 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                         : row)
                 .toList();
         return FirstBatch.of(shown, request.namespace(), request.batchSize(), cursors, operation);
+    }
+
+    /** Drivers check for one name before they create a collection. */
+    private static List<CollectionEntry> candidates(Catalog catalog, ListCollectionsRequest request) {
+        return request.filter().get("name") instanceof BsonString name
+                ? catalog.find(request.database() + "." + name.getValue()).stream()
+                        .toList()
+                : catalog.ofDatabase(request.database());
     }
 
     private static RawDocument shown(ReadableCollection entry, boolean nameOnly) {
