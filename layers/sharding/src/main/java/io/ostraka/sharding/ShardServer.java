@@ -10,6 +10,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.support.StateGate;
@@ -71,6 +72,7 @@ public final class ShardServer implements AutoCloseable {
             Member member,
             ShardGuard guard,
             ClusterClient client,
+            Operations operations,
             Clock clock,
 
             ShardCounters counters,
@@ -81,6 +83,7 @@ public final class ShardServer implements AutoCloseable {
     private final Clock clock;
     private final ClusterClient client;
     private final ShardGuard guard;
+    private final Operations operations;
     private final ConfigLink config;
     private final PlacementCommands placement;
     private final Mover mover;
@@ -103,6 +106,7 @@ public final class ShardServer implements AutoCloseable {
         duty = member.internal("shard", Deadline.never(clock));
         duty.kill(NOT_WRITABLE_PRIMARY.because("not primary"));
         guard = parts.guard();
+        operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
         PlacementRefresher refresher = new PlacementRefresher(
                 member.views(),
@@ -299,6 +303,7 @@ public final class ShardServer implements AutoCloseable {
                         member.views(),
                         member.indexes(),
                         member.set().format(),
+                        operations,
                         member.settings().clock())
                 .all());
         all.addAll(new ShardStateCommands(member.views(), member.set(), deleter, this::identity).all());

@@ -250,6 +250,7 @@ public final class MemberProcess implements AutoCloseable {
                         member,
                         guard,
                         others,
+                        foundation.operations(),
                         process.clock(),
                         new ShardCounters(),
                         new RefreshCounters(process.clock())));

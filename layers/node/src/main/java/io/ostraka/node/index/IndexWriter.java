@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -133,7 +134,10 @@ public final class IndexWriter {
             }
             finish(namespace, building, operation);
         } catch (RuntimeException | OutOfMemoryError failed) {
-            abandon(namespace, building, term);
+            // After a shutdown the build resumes, as after a crash.
+            if (!(failed instanceof CommandException error && error.code() == ErrorCode.INTERRUPTED_AT_SHUTDOWN)) {
+                abandon(namespace, building, term);
+            }
             throw failed;
         } finally {
             operation.setOutlivesClient(false);

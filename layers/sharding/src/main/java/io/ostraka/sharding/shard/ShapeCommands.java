@@ -6,8 +6,13 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -30,6 +35,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -47,7 +53,7 @@ import org.bson.BsonString;
  *
  * Each may be asked twice. Who asks for an index gets an answer after a moment and asks again: a build takes as long as it takes,
  * and outlives who asked for it, as the next leader of the config servers asks again. It ends with this member's leadership, or when
- * its index is dropped.
+ * it is killed or its index is dropped.
  */
 public final class ShapeCommands {
     /** How long an answer is kept waiting for the end of a build. */
@@ -72,10 +78,13 @@ public final class ShapeCommands {
     private final Views views;
     private final IndexWriter indexWriter;
     private final FormatVersion format;
+    private final Operations operations;
     private final Clock clock;
     private final Map<BuildKey, Build> builds = new ConcurrentHashMap<>();
 
-    public ShapeCommands(Views views, IndexWriter indexWriter, FormatVersion format, Clock clock) {
+    public ShapeCommands(
+            Views views, IndexWriter indexWriter, FormatVersion format, Operations operations, Clock clock) {
+        this.operations = operations;
         this.views = views;
         this.indexWriter = indexWriter;
         this.format = format;
@@ -135,29 +144,54 @@ public final class ShapeCommands {
     }
 
     private Build begin(BuildKey key) {
-        Build build = new Build(buildOperation(), new CompletableFuture<>(), new CompletableFuture<>());
+        Build build = new Build(buildOperation(key.request()), new CompletableFuture<>(), new CompletableFuture<>());
         Thread unused = Thread.ofVirtual()
                 .name("build indexes of " + key.request().namespace())
                 .start(() -> {
                     run(key.request(), build);
-                    var _ = buildOperation().waitFor(build.forgotten(), RESULT_RETENTION_NANOS);
+                    var _ = Operation.ofProcess("createIndexes", "admin", Deadline.never(clock))
+                            .waitFor(build.forgotten(), RESULT_RETENTION_NANOS);
                     forget(key, build);
                 });
         return build;
     }
 
-    private Operation buildOperation() {
-        return Operation.ofProcess("createIndexes", "admin", Deadline.never(clock));
+    private Operation buildOperation(BuildIndexesRequest request) {
+        BsonDocument command = new BsonDocument(
+                        "createIndexes", new BsonString(request.namespace().collection()))
+                .append(
+                        "indexes",
+                        new BsonArray(request.indexes().stream()
+                                .map(RawDocument::toBson)
+                                .toList()));
+        return new Operation(
+                operations.nextId(),
+                Client.INTERNAL,
+                "createIndexes",
+                RawDocument.of(command),
+                Operation.Options.of(request.namespace().database()),
+                Deadline.never(clock),
+                clock.nanos());
     }
 
     private void run(BuildIndexesRequest request, Build build) {
+        operations.begin(build.operation());
         try {
             CollectionEntry entry = entry(request.namespace(), request.uuid());
             List<IndexDefinition> definitions =
                     IndexSpecs.resolve(views.catalog(), format.current(), entry.namespace(), request.indexes());
             build.result().complete(indexWriter.create(request.namespace(), definitions, build.operation()));
         } catch (RuntimeException failed) {
-            build.result().completeExceptionally(failed);
+            // The coordinator would retry after Interrupted.
+            boolean killed = failed instanceof CommandException error && error.code() == ErrorCode.INTERRUPTED;
+            build.result()
+                    .completeExceptionally(
+                            killed
+                                    ? ErrorCode.INDEX_BUILD_ABORTED.because(
+                                            "The index build on %s was aborted by killOp", request.namespace())
+                                    : failed);
+        } finally {
+            operations.end(build.operation());
         }
     }
 

@@ -153,15 +153,37 @@ class InterruptedDdlTest {
                 .aggregate(List.of(
                         Document.parse("{$currentOp: {localOps: true}}"),
                         Document.parse("{$match: {'command.createIndexes': 'c'}}")))
-                .forEach(operation -> deployment.run(
-                        "admin",
-                        new Document("killOp", 1)
-                                .append("op", operation.get("opid"))
-                                .toJson()));
+                .forEach(this::kill);
 
         assertThat(build.join()).isIn(11601, 0);
         nothingIsLeftUnfinished();
         assertThat(indexes("c")).containsExactly("_id_", "tags");
+    }
+
+    @Test
+    void aShardedBuildShowsProgressAndCanBeKilled() {
+        run("{shardCollection: '@.c', key: {_id: 1}}");
+        fill("c", 200, 500);
+        String current = "{currentOp: 1, ns: '" + database + ".c', progress: {$exists: true}}";
+        int code = 0;
+        while (code == 0) { // A build can end before it is killed.
+            run("{dropIndexes: 'c', index: '*'}");
+            List<Document> seen = new ArrayList<>();
+            CompletableFuture<Integer> build = begin(
+                    "{createIndexes: 'c', indexes: [{key: {tags: 1}, name: 'tags'}]}",
+                    () -> seen.addAll(deployment.run("admin", current).getList("inprog", Document.class)));
+            seen.forEach(this::kill);
+            code = build.join();
+        }
+
+        assertThat(code).isEqualTo(276);
+        assertThat(indexes("c")).containsExactly("_id_");
+    }
+
+    private void kill(Document operation) {
+        deployment.run(
+                "admin",
+                new Document("killOp", 1).append("op", operation.get("opid")).toJson());
     }
 
     @Test
