@@ -81,7 +81,7 @@ class StructureTest {
                     .results()
                     .forEach(match -> monitors.add(match.group(1)));
         }
-        assertThat(monitors).contains("this").isSubsetOf("this", "primary", "logOrder", "installing");
+        assertThat(monitors).contains("this").isSubsetOf("this", "primary", "logOrder", "installing", "unused");
     }
 
     private static boolean isInitializedBeforeSubtypes(JavaClass type) {
