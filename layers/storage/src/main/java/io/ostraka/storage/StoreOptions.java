@@ -14,7 +14,7 @@ import org.rocksdb.Options;
 import org.rocksdb.Statistics;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/** Builds the options that a store is opened with; see decision 71. The caller closes them. */
+/** Builds the options that a store is opened with. The caller closes them. */
 @NullMarked
 final class StoreOptions {
     /** Every checkpoint copies the manifest. RocksDB raises this limit in proportion to the number of files. */
