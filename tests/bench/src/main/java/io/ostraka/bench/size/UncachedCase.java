@@ -19,6 +19,7 @@ final class UncachedCase {
     private static final int EVENTS = 3_200_000;
     private static final int THREADS = 8;
     private static final int ROUNDS = 5;
+    private static final int WARM_UP_SECONDS = 40;
 
     private UncachedCase() {}
 
@@ -75,7 +76,7 @@ final class UncachedCase {
             for (int side = 0; side < 2; side++) {
                 Server server = both.get(side);
                 MongoCollection<BsonDocument> events = server.collection("events");
-                int seconds = round < 0 ? 25 : 4;
+                int seconds = round < 0 ? WARM_UP_SECONDS : 4;
                 long before = server.deviceReadBytes();
                 Clients.Result result = Clients.run(
                         THREADS,
