@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -35,8 +34,7 @@ public final class CheckpointTrimmer {
                 ColumnFamilyOptions tables = new ColumnFamilyOptions()
                         .setDisableAutoCompactions(true)
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                        .setTableFormatConfig(
-                                new BlockBasedTableConfig().setFormatVersion(StoreHandles.TABLE_FORMAT))) {
+                        .setTableFormatConfig(StoreOptions.compatibleTable())) {
             List<ColumnFamilyDescriptor> families = new ArrayList<>();
             Stream.of(Family.UNDO, Family.META, Family.RECORDS, Family.INDEX, Family.OPLOG)
                     .forEach(family -> families.add(new ColumnFamilyDescriptor(family.label(), tables)));

@@ -54,10 +54,18 @@ final class StoreOptions {
                 .setStatsPersistPeriodSec(0);
     }
 
+    /** Returns the options for tables that earlier releases can read, in a checkpoint or after a downgrade. */
+    static BlockBasedTableConfig compatibleTable() {
+        return new BlockBasedTableConfig()
+                .setFormatVersion(StoreHandles.TABLE_FORMAT)
+                // In any format version, RocksDB 11 marks blocks of evenly spaced keys. RocksDB 10 reports them as
+                // corrupt.
+                .setUniformCvThreshold(-1);
+    }
+
     static ColumnFamilyOptions family(Family family, StorageResources resources) {
         StorageLimits limits = resources.limits();
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setFormatVersion(StoreHandles.TABLE_FORMAT)
+        BlockBasedTableConfig table = compatibleTable()
                 .setBlockCache(resources.cache())
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
