@@ -50,6 +50,7 @@ final class IncomingCheckpoint {
     private final Map<Path, Long> aborted = new HashMap<>();
 
     private int listedTablesHash;
+    private volatile boolean mayHaveTables = true;
 
     IncomingCheckpoint(Path group, ReplicatedState state) {
         this.state = state;
@@ -70,6 +71,7 @@ final class IncomingCheckpoint {
                 Durable.sync(file);
                 synced.add(file);
                 if (isTable(file)) {
+                    mayHaveTables = true;
                     link(received(identity(file)), file);
                 }
             }
@@ -207,8 +209,20 @@ final class IncomingCheckpoint {
 
     synchronized void afterPublish() throws IOException {
         Durable.sync(group);
-        Directories.delete(received);
-        verified.clear();
+        deleteReceived();
         synced.clear();
+    }
+
+    /** A member that follows the log resumes no transfer, so it frees the tables that a crash or a failover left. */
+    void entriesStored() throws IOException {
+        if (mayHaveTables) {
+            deleteReceived();
+        }
+    }
+
+    private synchronized void deleteReceived() throws IOException {
+        mayHaveTables = false;
+        verified.clear();
+        Directories.delete(received);
     }
 }

@@ -197,6 +197,9 @@ final class RaftRequestHandler {
             leader.received(request);
             context.candidacy().recordLeader();
         }
+        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0) {
+            context.incoming().entriesStored();
+        }
         return reply;
     }
 

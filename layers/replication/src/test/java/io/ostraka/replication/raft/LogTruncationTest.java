@@ -85,6 +85,18 @@ class LogTruncationTest extends RaftFixture {
     }
 
     @Test
+    void aMemberThatFollowsTheLogDeletesTheTablesOfAnEarlierTransfer() throws Exception {
+        Node leader = start();
+        Node added = new Node(2);
+        added.create(List.of());
+        Path received = added.folder.resolve("raft", INCARNATION.toString(), "tmp", "received");
+        Files.writeString(Files.createDirectories(received).resolve("1.sst"), "table");
+        setMembers(leader, leader.member(), added.member());
+        until(() -> Files.notExists(received));
+        assertThat(added.state.restores()).isZero();
+    }
+
+    @Test
     @Tag("long")
     void aMemberThatIsAddedAgainCatchesUpFromTheLog() throws Exception {
         Node leader = start();
