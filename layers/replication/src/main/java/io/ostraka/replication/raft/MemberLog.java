@@ -60,6 +60,15 @@ public final class MemberLog {
         return division.get().getRaftLog().getLastCommittedIndex();
     }
 
+    /**
+     * Raises the commit index to the store's position, whose commit the log may not have recorded before a restart. No checkpoint
+     * can be created until the replay gets there, and a leader may need one to commit anything.
+     */
+    void markCommitted(LogPosition stored) {
+        // With the last argument, Ratis checks that the entry has this term.
+        var _ = division.get().getRaftLog().updateCommitIndex(stored.index(), stored.term(), true);
+    }
+
     long appliedIndex() {
         return applier.getLastAppliedTermIndex().getIndex();
     }

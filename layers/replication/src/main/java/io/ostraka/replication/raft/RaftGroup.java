@@ -260,6 +260,10 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Waits until the entries that were committed before the restart are applied, so that reads never go back. */
     private void awaitReplay() {
+        LogPosition stored = settings.state().applied();
+        if (stored.incarnation().equals(incarnation) && !hasEnded()) {
+            log.markCommitted(stored);
+        }
         long known = log.commitIndex();
         boolean interrupted = false;
         while (log.appliedIndex() < known && !hasEnded() && !interrupted) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +112,50 @@ class LogTruncationTest extends RaftFixture {
         setMembers(leader, leader.member(), other.member());
         until(() -> other.state.texts().contains("missed"));
         assertThat(leader.state.saves()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aRestartedLeaderSyncsTheFollowerThatItNeedsToCommit() throws Exception {
+        kept = 0;
+        List<Node> all = three();
+        Node leader = leader(all);
+        Node restarted = all.get((all.indexOf(leader) + 1) % all.size());
+        Node behind = all.get((all.indexOf(leader) + 2) % all.size());
+        behind.stop();
+        for (int i = 0; i < 10; i++) {
+            write(leader, "x".repeat(1 << 20));
+        }
+        until(() -> restarted.state.texts().size() == 10);
+        restarted.group.log().truncate();
+        withholdCommitRecordsAfter(leader.state.applied().index());
+        write(leader, "last");
+        until(() -> restarted.state.texts().contains("last"));
+        leader.stop();
+        restarted.stop();
+        restarted.state.write();
+
+        intercept = (_, request) -> request;
+        restarted.reopen();
+        behind.reopen();
+        until(() -> behind.state.texts().contains("last"));
+        assertThat(behind.state.restores()).isOne();
+    }
+
+    /** Followers still learn of later commits, but their logs do not record them. */
+    private void withholdCommitRecordsAfter(long index) {
+        intercept = (_, request) -> {
+            if (request[0] != RaftMessages.APPEND) {
+                return request;
+            }
+            var append = AppendEntriesRequestProto.parseFrom(RaftMessages.body(request));
+            return append.getEntriesList().stream()
+                            .anyMatch(entry -> entry.getMetadataEntry().getCommitIndex() > index)
+                    ? RaftMessages.encode(
+                            RaftMessages.APPEND,
+                            append.toBuilder().clearEntries().build())
+                    : request;
+        };
     }
 
     @Test
