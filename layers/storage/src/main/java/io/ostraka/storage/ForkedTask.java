@@ -1,8 +1,6 @@
 package io.ostraka.storage;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,33 +10,41 @@ final class ForkedTask implements AutoCloseable {
     /** Fewer writes take less time than waking a thread. */
     private static final int MIN_WRITES = 256;
 
-    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-    private final AtomicReference<@Nullable Runnable> unclaimed;
+    private @Nullable Runnable pending;
+    private @Nullable Throwable failure;
 
     ForkedTask(int writes, Runnable work) {
-        unclaimed = new AtomicReference<>(work);
+        pending = work;
         // A simulation applies on a virtual thread, and must schedule everything that it waits for.
         if (writes >= MIN_WRITES && !Thread.currentThread().isVirtual()) {
             ForkJoinPool.commonPool().execute(this::runOnce);
         }
     }
 
-    private void runOnce() {
-        Runnable work = unclaimed.getAndSet(null);
-        if (work != null) {
-            var _ = done.completeAsync(
-                    () -> {
-                        work.run();
-                        return true;
-                    },
-                    Runnable::run);
+    /** Records the outcome without allocating, so that a full heap cannot leave {@link #join} waiting. */
+    private synchronized void runOnce() {
+        Runnable work = pending;
+        pending = null;
+        try {
+            if (work != null) {
+                work.run();
+            }
+        } catch (RuntimeException | Error e) {
+            failure = e;
         }
     }
 
-    /** Returns once the work has ended, and throws if it failed. */
-    void join() {
+    /** Returns once the work has ended. The first call throws the work's failure. */
+    synchronized void join() {
         runOnce();
-        done.join();
+        Throwable thrown = failure;
+        failure = null;
+        if (thrown instanceof RuntimeException exception) {
+            throw exception;
+        }
+        if (thrown instanceof Error error) {
+            throw error;
+        }
     }
 
     @Override
