@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -169,9 +170,15 @@ final class GarbageSurvey {
             entry.indexes().forEach(index -> used.add(index.ident()));
         }
         List<Garbage> found = new ArrayList<>();
+        int[] idents = used.build().sorted().toArray();
+        Set<Integer> serials =
+                Arrays.stream(idents).mapToObj(IndexStore::serial).collect(Collectors.toSet());
         int from = 1;
-        for (int ident : used.build().sorted().toArray()) {
-            long bytes = ident > from ? dataBytes(from, ident) : 0;
+        for (int ident : idents) {
+            // Padded indexes leave gaps that never held data, but whose estimated size can be a block.
+            boolean neverUsed =
+                    IntStream.range(from, ident).map(IndexStore::serial).allMatch(serials::contains);
+            long bytes = neverUsed ? 0 : dataBytes(from, ident);
             if (bytes > 0) {
                 found.add(new Garbage(
                         Kind.DROPPED,
