@@ -49,6 +49,9 @@ final class IncomingCheckpoint {
     /** The checkpoint index of each staged transfer that a full disk ended. */
     private final Map<Path, Long> aborted = new HashMap<>();
 
+    /** The term of the primary that started each transfer. */
+    private final Map<Path, Long> terms = new ConcurrentHashMap<>();
+
     private int listedTablesHash;
     private volatile boolean mayHaveTables = true;
 
@@ -213,10 +216,21 @@ final class IncomingCheckpoint {
         synced.clear();
     }
 
+    /** Records the term of a transfer's sender, and forgets the transfers that it has replaced. */
+    void startedIn(long term, SnapshotChunkProto chunk) {
+        terms.keySet().removeIf(Files::notExists);
+        terms.put(transfer(chunk), term);
+    }
+
     /** A member that follows the log resumes no transfer, so it frees the tables that a crash or a failover left. */
-    void entriesStored() throws IOException {
+    void entriesStored(long term) throws IOException {
         if (mayHaveTables) {
             deleteReceived();
+        }
+        for (Map.Entry<Path, Long> transfer : terms.entrySet()) {
+            if (transfer.getValue() < term && terms.remove(transfer.getKey()) != null) {
+                Directories.delete(transfer.getKey());
+            }
         }
     }
 

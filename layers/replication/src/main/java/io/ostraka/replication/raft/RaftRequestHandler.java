@@ -198,7 +198,7 @@ final class RaftRequestHandler {
             context.candidacy().recordLeader();
         }
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0) {
-            context.incoming().entriesStored();
+            context.incoming().entriesStored(request.getLeaderTerm());
         }
         return reply;
     }
@@ -278,6 +278,9 @@ final class RaftRequestHandler {
         }
         demotion.update(division(request.getServerRequest()));
         if (reply.getServerReply().getSuccess()) {
+            if (request.getSnapshotChunk().getRequestIndex() == 0) {
+                context.incoming().startedIn(request.getLeaderTerm(), request.getSnapshotChunk());
+            }
             context.incoming().chunkReceived(request.getSnapshotChunk());
         }
         return reply;

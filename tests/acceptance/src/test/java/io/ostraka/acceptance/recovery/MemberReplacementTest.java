@@ -272,6 +272,8 @@ class MemberReplacementTest {
         Awaiting.await(() -> Files.exists(damaged.directory().resolve("ostraka.hosts")));
         Path older = LocalMembers.crashImage(damaged.process(), root.resolve("older"));
         data(nodes.getFirst().client()).insertMany(documents(100, 110, 10));
+        // A truncation can precede the last visible write.
+        data(nodes.getFirst().client()).insertMany(documents(110, 120, 10));
         awaitCopy(nodes.getFirst(), damaged);
         var group = damaged.process().member().set().raft().orElseThrow();
         group.log().truncate();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,9 +25,11 @@ final class ManyFilesCase {
         try (Server loading =
                 SizeBench.ostraka(0, "--setParameter", "rocksdbOptions=target_file_size_base=4k;block_size=1k")) {
             loading.initiate();
+            // Its keys sort first, so that later writes do not merge the tiny files.
+            loading.collection("new").insertOne(new BsonDocument());
             long loaded = 0;
             for (int round = 0; loading.rocksdb("tableFiles") < files; round++) {
-                long more = Math.ceilDiv((files - loading.rocksdb("tableFiles")) * EVENTS_PER_FILE / 2, Events.BATCH)
+                long more = Math.ceilDiv((files - loading.rocksdb("tableFiles")) * EVENTS_PER_FILE, Events.BATCH)
                         * Events.BATCH;
                 Events.load(loading.collection("old" + round), loaded, loaded + more);
                 loaded += more;
