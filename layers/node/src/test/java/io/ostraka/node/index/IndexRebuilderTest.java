@@ -78,7 +78,6 @@ class IndexRebuilderTest {
     @Test
     void aResumedBuildSurvivesTheFailureOfAnother(@TempDir Path directory) {
         try (TestMember test = new TestMember(directory)) {
-            test.member().leaderTasks().close(); // They resume builds too.
             test.insert(USERS, "{a: 1, b: 1}", "{a: 1, b: [2, 3]}");
             test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
                 for (String spec : List.of("{key: {a: 1}, name: 'a', unique: true}", "{key: {b: 1}, name: 'b'}")) {
