@@ -227,7 +227,7 @@ final class IncomingCheckpoint {
         if (mayHaveTables) {
             deleteReceived();
         }
-        for (Map.Entry<Path, Long> transfer : terms.entrySet()) {
+        for (Map.Entry<Path, Long> transfer : Map.copyOf(terms).entrySet()) {
             if (transfer.getValue() < term && terms.remove(transfer.getKey()) != null) {
                 Directories.delete(transfer.getKey());
             }
