@@ -18,11 +18,16 @@ public final class Batch implements AutoCloseable {
     /** The most that RocksDB adds to a write's key and value, or to a batch. */
     private static final int FRAMING_BYTES = 12;
 
+    /** Range tombstones slow all reads of a memtable, so short runs use point tombstones. */
+    private static final int MIN_RUN_KEYS = 16;
+
     private static final byte[] NOTHING = new byte[0];
 
     enum Kind {
         PUT,
         DELETE,
+        /** A known key under a range tombstone. The first of a run has the tombstone's end as its value. */
+        DELETE_IN_RUN,
         DELETE_RANGE
     }
 
@@ -50,6 +55,18 @@ public final class Batch implements AutoCloseable {
 
     public void delete(Family family, byte[] key) {
         add(family, new Write(Kind.DELETE, key, NOTHING, 0, 0));
+    }
+
+    /**
+     * Deletes ascending record keys that have no other key between them. Unlike {@link #deleteRange}, it keeps the collection's other records cached.
+     */
+    public void deleteRecordRun(List<byte[]> keys) {
+        Kind kind = keys.size() < MIN_RUN_KEYS ? Kind.DELETE : Kind.DELETE_IN_RUN;
+        byte[] end = kind == Kind.DELETE ? NOTHING : Arrays.copyOf(keys.getLast(), keys.getLast().length + 1);
+        for (byte[] key : keys) {
+            add(Family.RECORDS, new Write(kind, key, end, 0, end.length));
+            end = NOTHING;
+        }
     }
 
     /** Deletes the keys from {@code from}, inclusive, to {@code to}, exclusive. */

@@ -48,6 +48,11 @@ final class BatchEncoder {
             switch (write.kind()) {
                 case PUT -> put(encoded, family, write);
                 case DELETE -> encoded.delete(family, write.key());
+                case DELETE_IN_RUN -> {
+                    if (write.size() > 0) {
+                        encoded.deleteRange(family, write.key(), write.value());
+                    }
+                }
                 case DELETE_RANGE -> encoded.deleteRange(family, write.key(), write.value());
             }
         }

@@ -43,6 +43,8 @@ public enum DataFormat {
     EQUAL_RAFT_PRIORITIES(7),
     /** The Raft log continues from the flushed store. Earlier releases need a checkpoint before it. */
     FLUSHED_LOG_BASE(7),
+    /** Orphans can be deleted without undo records. */
+    ORPHAN_PURGE(7),
     /** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */

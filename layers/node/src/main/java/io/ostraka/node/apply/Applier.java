@@ -123,6 +123,7 @@ final class Applier {
                 }
                 case Change.PutRecord put -> record(put.collection(), put.id(), put.document());
                 case Change.DeleteRecord delete -> record(delete.collection(), delete.id(), null);
+                case Change.Purge purge -> data.startPurge(purge);
                 case Change.PutStamped put -> {
                     stamp(put, visibleTime);
                     commitTime = Optional.of(visibleTime);
@@ -142,6 +143,7 @@ final class Applier {
                 case Change.RedoLease lease -> stored.redo().update(lease, time);
             }
         }
+        data.endProposal();
         commitTime.ifPresent(oplog::committedAt);
         long bytes = oplog.finish();
         if (bytes > 0) {

@@ -168,6 +168,7 @@ final class History {
         for (int ident : released) {
             dropped.remove(ident);
             batch.delete(Family.META, droppedKey(ident));
+            batch.delete(Family.META, MetaRows.purgeHorizonKey(ident));
         }
         return released;
     }

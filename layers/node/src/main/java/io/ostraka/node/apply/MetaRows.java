@@ -89,6 +89,10 @@ public final class MetaRows {
         return key('n', ident);
     }
 
+    static byte[] purgeHorizonKey(int ident) {
+        return key('g', ident);
+    }
+
     private static byte[] key(char kind, int ident) {
         byte[] key = new byte[5];
         key[0] = (byte) kind;

@@ -53,7 +53,12 @@ public record PastState(ReadView store, AppliedState state) {
                     .filter(each -> Long.compareUnsigned(each.time(), time) <= 0)
                     .toList();
             return new PastState(
-                    undo.view(ident -> lastRecord(undo, catalog, ident)),
+                    undo.view(ident -> {
+                        Optional<CollectionEntry> collection =
+                                catalog.byIdent(ident).or(() -> catalog.byIndex(ident));
+                        collection.ifPresent(entry -> PurgeHorizon.check(snapshot, entry, time));
+                        return lastRecord(undo, collection);
+                    }),
                     new AppliedState(now.position(), time, catalog, prepared));
         });
     }
@@ -98,9 +103,8 @@ public record PastState(ReadView store, AppliedState state) {
     }
 
     /** Every proposal that writes a record also writes its collection's counters. */
-    private static long lastRecord(UndoReader undo, Catalog catalog, int ident) {
-        return catalog.byIdent(ident)
-                .or(() -> catalog.byIndex(ident))
+    private static long lastRecord(UndoReader undo, Optional<CollectionEntry> collection) {
+        return collection
                 .map(entry -> MetaRows.totalsKey(entry.ident()))
                 .filter(key -> undo.changed(Family.META, key))
                 .map(key -> Totals.lastRecord(Objects.requireNonNull(undo.get(Family.META, key)))

@@ -66,6 +66,9 @@ final class RecordPrefetcher {
         Map<Integer, Long> lastRecords = new HashMap<>();
         for (byte[] proposal : proposals) {
             for (Change change : ProposalCodec.decode(proposal).changes()) {
+                if (change instanceof Change.Purge) {
+                    break;
+                }
                 switch (change) {
                     case Change.PutRecord(int collection, RecordId id, var _)
                     when id.number() <= lastRecords.computeIfAbsent(collection, this::lastRecord) ->

@@ -12,8 +12,10 @@ import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.StoredKey;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +46,10 @@ final class VersionedBatch {
     /** The counters, before the current proposal, of the collections that it has written. */
     private final Map<Integer, Counters> countersBefore = new HashMap<>();
 
+    /** The record keys of the current proposal, if it is a contiguous purge. */
+    private final List<byte[]> run = new ArrayList<>();
+
+    private Change.@Nullable Purge purge;
     private Catalog catalog;
     private long appliedTime;
     private long commitTime;
@@ -72,6 +78,17 @@ final class VersionedBatch {
         created.clear();
     }
 
+    void startPurge(Change.Purge started) {
+        purge = started;
+        PurgeHorizon.raise(batch, store, started.collection(), started.horizon());
+    }
+
+    void endProposal() {
+        batch.deleteRecordRun(run);
+        run.clear();
+        purge = null;
+    }
+
     byte[] stored(int collection, RecordId id) {
         return Objects.requireNonNull(
                 batch.get(store, Family.RECORDS, new RecordStore(collection).key(id)), "the record to patch");
@@ -92,7 +109,9 @@ final class VersionedBatch {
         if (id.number() > now.lastRecord()) {
             counters.put(collection, new Counters(now.totals(), id.number(), now.deletedBytes()));
         }
-        if (document == null) {
+        if (purge != null && purge.contiguous()) {
+            run.add(key);
+        } else if (document == null) {
             batch.delete(Family.RECORDS, key);
         } else {
             batch.put(Family.RECORDS, key, document.array(), document.offset(), document.size());
@@ -134,6 +153,7 @@ final class VersionedBatch {
     private boolean needsUndo(int collection, RecordId id) {
         Counters before = countersBefore.get(collection);
         return before != null
+                && purge == null
                 && (commitTime != appliedTime || id.number() <= before.lastRecord())
                 && isVersioned(collection);
     }

@@ -66,6 +66,14 @@ public sealed interface Change {
 
     record DeleteRecord(int collection, RecordId id) implements Change {}
 
+    /**
+     * Starts a proposal that only deletes orphans of one collection, and stores no undo records for them. Requires data format 7.
+     *
+     * @param horizon a cluster time since which they have been orphaned and unchanged; earlier reads of the collection fail
+     * @param contiguous whether the records ascend and no other record can lie between them
+     */
+    record Purge(int collection, long horizon, boolean contiguous) implements Change {}
+
     /** Adds an index entry. If {@code exact}, which requires data format 6, it is known not to exist. */
     record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
 

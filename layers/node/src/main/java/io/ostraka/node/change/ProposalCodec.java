@@ -31,6 +31,7 @@ public final class ProposalCodec {
     private static final byte EVENT_STEP = 16;
     private static final byte PATCH_RECORD = 17;
     private static final byte SEPARATE_ENTRIES = 18;
+    private static final byte PURGE = 23;
 
     private ProposalCodec() {}
 
@@ -94,6 +95,7 @@ public final class ProposalCodec {
                 case Change.PutEntry put -> put.key().bytes().length + 24;
                 case Change.DeleteEntry delete -> delete.key().bytes().length + 24;
                 case Change.DeleteRecord _,
+                        Change.Purge _,
                         Change.Count _,
                         Change.EventStep _,
                         Change.SeparateEntries _,
@@ -123,6 +125,12 @@ public final class ProposalCodec {
                 sink.raw(DELETE_RECORD);
                 sink.number(collection);
                 sink.bytes(id.toByteArray());
+            }
+            case Change.Purge(var collection, var horizon, var contiguous) -> {
+                sink.raw(PURGE);
+                sink.number(collection);
+                sink.eight(horizon);
+                sink.number(contiguous ? 1 : 0);
             }
             case Change.PutEntry(var index, var key, var id, var exact) -> {
                 sink.raw(exact ? PUT_EXACT_ENTRY : PUT_ENTRY);
@@ -240,6 +248,7 @@ public final class ProposalCodec {
             case EVENT_STEP -> new Change.EventStep((int) source.number());
             case SEPARATE_ENTRIES -> new Change.SeparateEntries((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));
+            case PURGE -> new Change.Purge(ident(source), source.eight(), source.number() == 1);
             case PUT_ENTRY, PUT_EXACT_ENTRY, DELETE_EXACT_ENTRY -> {
                 int index = ident(source);
                 byte[] key = source.bytes();

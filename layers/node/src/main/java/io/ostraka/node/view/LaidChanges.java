@@ -34,6 +34,7 @@ public final class LaidChanges {
                 case Change.PutStamped _ ->
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
                 case Change.Count _,
+                        Change.Purge _,
                         Change.EventStep _,
                         Change.SeparateEntries _,
                         Change.Row _,

@@ -474,6 +474,12 @@ public final class ChangeList {
         add(new Change.Count(Change.OPLOG, new DocumentSum(-entries, -size, 0), DocumentSum.NONE));
     }
 
+    /** Makes this empty list a purge of orphans. */
+    public void purge(Change.Purge purge) {
+        Check.that(changes.isEmpty(), "a purge is the first change");
+        changes.add(purge);
+    }
+
     public void lease(Change.RedoLease lease) {
         changes.add(lease);
     }

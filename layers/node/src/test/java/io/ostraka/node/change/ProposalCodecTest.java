@@ -54,6 +54,7 @@ class ProposalCodecTest {
                         new Change.EventStep(300),
                         new Change.SeparateEntries(300),
                         new Change.DeleteRecord(3, RecordId.of(9)),
+                        new Change.Purge(3, 7L << 32, true),
                         new Change.Count(
                                 3, new DocumentSum(-1, 2, Long.MIN_VALUE), new DocumentSum(Long.MAX_VALUE, 0, -7)),
                         new Change.Row(header.toRaw(), 1, Optional.of(document("{old: true}"))),
