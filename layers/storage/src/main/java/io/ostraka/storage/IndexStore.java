@@ -1,16 +1,16 @@
 package io.ostraka.storage;
 
-import io.ostraka.core.check.Check;
 import io.ostraka.core.key.RecordId;
 import java.util.Arrays;
 
 /**
- * The entries of one index in {@link Family#INDEX}. A key is a KeyString; several records may have the same one,
+ * The entries of one index. A key is a KeyString; several records may have the same one,
  * unique index or not.
  *
- * @param ident the index's number, never used twice
+ * @param ident the index's number, never used twice, or the collection's if its records are the entries
+ * @param family {@link Family#RECORDS} if the records are the entries. Their values are then documents, not type bits.
  */
-public record IndexStore(int ident) {
+public record IndexStore(int ident, Family family) {
     /** The length of the key prefix in the Bloom filter: the ident and as much as an ObjectId takes. */
     static final int FILTERED_BYTES = 17;
 
@@ -18,7 +18,10 @@ public record IndexStore(int ident) {
     public static final int PADDED = 1 << 30;
 
     private static final int BEFORE = 4;
-    private static final int AFTER = RecordId.NUMBER_SIZE;
+
+    public IndexStore(int ident) {
+        this(ident, Family.INDEX);
+    }
 
     /** Returns an ident's position in the sequence that collections and indexes share. */
     public static int serial(int ident) {
@@ -35,21 +38,26 @@ public record IndexStore(int ident) {
     }
 
     public byte[] key(byte[] keyString, RecordId recordId) {
+        if (family == Family.RECORDS) {
+            return from(RecordId.of(keyString, recordId.number()).toByteArray());
+        }
         byte[] id = recordId.toByteArray();
-        Check.that(id.length == AFTER, "indexed records are numbered");
-        byte[] key = new byte[prefixLength(keyString) + AFTER];
+        byte[] key = new byte[prefixLength(keyString) + id.length];
         Keys.putInt(key, 0, ident);
         System.arraycopy(keyString, 0, key, BEFORE, keyString.length);
-        System.arraycopy(id, 0, key, key.length - AFTER, AFTER);
+        System.arraycopy(id, 0, key, key.length - id.length, id.length);
         return key;
     }
 
     public static RecordId recordId(byte[] key) {
-        return RecordId.of(key, key.length - AFTER, key.length);
+        return RecordId.of(key, key.length - RecordId.lengthAtEnd(key), key.length);
     }
 
     public static byte[] keyString(byte[] key) {
-        int end = key.length - AFTER;
+        int end = key.length - RecordId.lengthAtEnd(key);
+        if (end == BEFORE) {
+            return recordId(key).orderKey();
+        }
         while ((Keys.getInt(key, 0) & PADDED) != 0 && key[end - 1] == 0) {
             end--; // No KeyString ends with a zero.
         }
@@ -74,7 +82,7 @@ public record IndexStore(int ident) {
 
     /** All entries, in the order of their keys. */
     public Rows rows(ReadView view) {
-        return view.rows(Family.INDEX, start(), end());
+        return view.rows(family, start(), end());
     }
 
     /** To look for records by their keys. */
@@ -84,7 +92,7 @@ public record IndexStore(int ident) {
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
     public Rows sequentialRows(ReadView view) {
-        return view.sequentialRows(Family.INDEX, start(), end());
+        return view.sequentialRows(family, start(), end());
     }
 
     public byte[] start() {
@@ -102,6 +110,6 @@ public record IndexStore(int ident) {
 
     /** Returns a pooled iterator for {@link Rows#seekRange}. */
     public Rows ranges(ReadView view) {
-        return view.near(Family.INDEX, ident);
+        return view.near(family, ident);
     }
 }

@@ -14,7 +14,7 @@ public final class KeyLookup implements AutoCloseable {
 
     KeyLookup(IndexStore store, ReadView view) {
         this.store = store;
-        this.rows = view.near(Family.INDEX, store.ident());
+        this.rows = store.ranges(view);
     }
 
     /** Moves to the first record of a KeyString; false if it has none. */

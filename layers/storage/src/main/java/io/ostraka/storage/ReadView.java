@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,12 +80,19 @@ public final class ReadView implements AutoCloseable {
         }
         base.check();
         int ident = Keys.getInt(key, 0);
-        long number = Keys.getLong(key, Integer.BYTES);
+        long number = RecordId.numberAtEnd(key);
         byte[] value = cache().get(ident, number, sequence);
         if (value == null) {
             value = stored(family, key);
             cache().fill(ident, number, sequence, value);
         }
+        return RecordRing.isAbsent(value) ? null : value;
+    }
+
+    /** Returns the record with a number if it is cached, or null. */
+    public byte[] cachedRecord(int ident, long number) {
+        base.check();
+        byte[] value = isLayered(ident) ? null : cache().get(ident, number, sequence);
         return RecordRing.isAbsent(value) ? null : value;
     }
 

@@ -41,7 +41,10 @@ final class RecordCache {
     }
 
     static boolean covers(Family family, byte[] key) {
-        return family == Family.RECORDS && key.length == KEY_BYTES && key[0] >= 0 && key[Integer.BYTES] >= 0;
+        return family == Family.RECORDS
+                && key.length >= KEY_BYTES
+                && key[0] >= 0
+                && RecordId.lengthAtEnd(key) == key.length - Integer.BYTES;
     }
 
     long capacity() {
@@ -94,7 +97,7 @@ final class RecordCache {
                         .forEach(ident -> lastDrops.accumulateAndGet((int) (ident % STRIPES), sequence + 1, Math::max));
             } else if (covers(Family.RECORDS, write.key())) {
                 int ident = Keys.getInt(write.key(), 0);
-                long number = Keys.getLong(write.key(), Integer.BYTES);
+                long number = RecordId.numberAtEnd(write.key());
                 lastWrites.set(stripe(ident, number), sequence);
                 lastBlockWrites.set(blockStripe(ident, number / BlockVersion.RECORDS), sequence);
                 ring(number)

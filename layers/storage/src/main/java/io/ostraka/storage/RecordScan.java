@@ -4,7 +4,7 @@ import io.ostraka.core.key.RecordId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Scans a collection forwards, from the record cache where possible. Not thread-safe. */
+/** Scans a collection forwards. Consecutive numbers come from the record cache where possible. Not thread-safe. */
 @NullMarked
 public final class RecordScan implements AutoCloseable {
     /** Gaps of up to this many record numbers are cached; a seek crosses longer ones faster. */
@@ -26,15 +26,18 @@ public final class RecordScan implements AutoCloseable {
     /** A scan of more than the cache holds would evict its own beginning, and the next scan would find nothing. */
     private long fillBudget;
 
-    private long number;
-    private long iteratorAt;
+    private RecordId position;
+
+    /** The record that the iterator is on, unless it must seek. */
+    private @Nullable RecordId iteratorAt;
+
     private boolean ended;
 
-    /** Starts after a record number; 0 is before all records. */
-    public RecordScan(ReadView view, RecordStore store, long after) {
+    /** Starts after a record, which need not exist, or at {@link RecordId#START}. */
+    public RecordScan(ReadView view, RecordStore store, RecordId after) {
         this.view = view;
         this.store = store;
-        number = after;
+        position = after;
         rows = store.rows(view);
         cached = !view.isLayered(store.ident());
         fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
@@ -52,13 +55,16 @@ public final class RecordScan implements AutoCloseable {
             return null;
         }
         view.checkOpen();
-        boolean probe = cached && iteratorAt > 0 && (misses < LONG_MISS || misses % PROBE_INTERVAL == 0);
+        boolean probe = cached
+                && iteratorAt != null
+                && !position.hasOrderKey()
+                && (misses < LONG_MISS || misses % PROBE_INTERVAL == 0);
         for (int gap = 0; probe && gap <= SHORT_GAP; gap++) {
-            byte[] value = view.cache().get(store.ident(), number + 1, view.sequence());
+            byte[] value = view.cache().get(store.ident(), position.number() + 1, view.sequence());
             if (value == null) {
                 break;
             }
-            number++;
+            position = RecordId.of(position.number() + 1);
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
                 misses = Math.max(0, Math.min(misses, LONG_MISS) - PROBE_INTERVAL);
@@ -66,43 +72,48 @@ public final class RecordScan implements AutoCloseable {
                 return value;
             }
         }
-        if (++misses == LONG_MISS && !sequential) {
+        // A scan in key order is repeated from the block cache, and may fill part of it.
+        boolean fillsBlocks =
+                position.hasOrderKey() && fillBudget > view.cache().capacity() / 2;
+        if (++misses >= LONG_MISS && !sequential && !fillsBlocks) {
             sequential = true;
             rows.close();
             rows = view.sequentialRows(Family.RECORDS, Keys.ofInt(store.ident()), Keys.ofInt(store.ident() + 1));
-            iteratorAt = 0;
+            iteratorAt = null;
         }
         return nextStored();
     }
 
     private byte @Nullable [] nextStored() {
-        while (iteratorAt <= number) {
-            boolean near = iteratorAt > 0 && number - iteratorAt <= SHORT_LAG;
-            ended = !(near ? rows.next() : rows.seek(store.key(RecordId.of(number + 1))));
+        while (iteratorAt == null || iteratorAt.compareTo(position) <= 0) {
+            boolean near = iteratorAt != null && position.number() - iteratorAt.number() <= SHORT_LAG;
+            ended = !(near ? rows.next() : rows.seek(store.key(position)));
             if (ended) {
                 return null;
             }
-            iteratorAt = Keys.getLong(rows.key(), Integer.BYTES);
+            iteratorAt = RecordStore.recordId(rows.key());
         }
         return accept(iteratorAt, rows.value());
     }
 
     /** Moves to a stored record and caches it. */
-    private byte[] accept(long found, byte[] value) {
+    private byte[] accept(RecordId id, byte[] value) {
         fillBudget -= value.length + RecordRing.HEADER;
-        if (fillBudget > 0) {
-            for (long missing = number + 1; missing < found && found - number <= SHORT_GAP; missing++) {
+        if (fillBudget > 0 && !id.hasOrderKey()) {
+            long previous = position.number();
+            long found = id.number();
+            for (long missing = previous + 1; missing < found && found - previous <= SHORT_GAP; missing++) {
                 view.cache().fill(store.ident(), missing, view.sequence(), null);
             }
             view.cache().fill(store.ident(), found, view.sequence(), value);
         }
-        number = found;
+        position = id;
         return value;
     }
 
     /** Returns the ID of the last document. */
     public RecordId id() {
-        return RecordId.of(number);
+        return position;
     }
 
     @Override

@@ -9,6 +9,9 @@ import java.util.Optional;
  * @param ident the collection's number, never used twice
  */
 public record RecordStore(int ident) {
+    /** The length of the key prefix in the Bloom filter: the ident and a hashed value. Keys without an order key are shorter. */
+    static final int FILTERED_BYTES = 13;
+
     public byte[] key(RecordId recordId) {
         byte[] id = recordId.toByteArray();
         byte[] key = new byte[4 + id.length];

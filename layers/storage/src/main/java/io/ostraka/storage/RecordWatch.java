@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.key.RecordId;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,7 +32,7 @@ public final class RecordWatch implements AutoCloseable {
                 if (write.kind() == Batch.Kind.DELETE_RANGE) {
                     allChanged = true;
                 } else {
-                    changed.add(Keys.getLong(write.key(), Integer.BYTES));
+                    changed.add(RecordId.numberAtEnd(write.key()));
                 }
             }
         }

@@ -99,7 +99,11 @@ final class StoreOptions {
                     .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
                     .setLevelCompactionDynamicLevelBytes(true);
-            return family == Family.INDEX ? result.useFixedLengthPrefixExtractor(IndexStore.FILTERED_BYTES) : result;
+            return switch (family) {
+                case INDEX -> result.useFixedLengthPrefixExtractor(IndexStore.FILTERED_BYTES);
+                case RECORDS -> result.useFixedLengthPrefixExtractor(RecordStore.FILTERED_BYTES);
+                case META, OPLOG, UNDO -> result;
+            };
         }
     }
 

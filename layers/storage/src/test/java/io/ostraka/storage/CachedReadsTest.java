@@ -79,7 +79,7 @@ class CachedReadsTest {
         random.ints(30, 1, IDS)
                 .forEach(id -> assertThat(RECORDS.get(past.view(), RecordId.of(id)))
                         .isEqualTo(past.expected().get(id)));
-        try (RecordScan scan = new RecordScan(past.view(), RECORDS, 0)) {
+        try (RecordScan scan = new RecordScan(past.view(), RECORDS, RecordId.START)) {
             assertThat(past.expected().entrySet().stream()
                             .filter(entry -> !Arrays.equals(scan.next(), entry.getValue())
                                     || scan.id().number() != entry.getKey()))

@@ -3,6 +3,7 @@ package io.ostraka.command.transaction;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -54,16 +55,20 @@ public final class GlobalIndexRequests {
     }
 
     /** The record numbers that a shard's scan has left: those above {@code after}, up to {@code last}. */
-    public record ScanPosition(long after, long last) {
-        public static final ScanPosition START = new ScanPosition(0, Long.MAX_VALUE);
+    public record ScanPosition(long after, long last, RecordId record) {
+        public static final ScanPosition START = new ScanPosition(0, Long.MAX_VALUE, RecordId.START);
 
         public static ScanPosition parse(BsonDocument stored) {
             return new ScanPosition(
-                    stored.getInt64("after").getValue(), stored.getInt64("last").getValue());
+                    stored.getInt64("after").getValue(),
+                    stored.getInt64("last").getValue(),
+                    RecordId.fromBson(stored.get("record", stored.getInt64("after"))));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument("after", new BsonInt64(after)).append("last", new BsonInt64(last));
+            BsonDocument stored = new BsonDocument("after", new BsonInt64(after)).append("last", new BsonInt64(last));
+            // In key order, the numbers only measure progress.
+            return record.hasOrderKey() ? stored.append("record", record.toBson()) : stored;
         }
 
         public boolean isDone() {

@@ -45,6 +45,8 @@ public enum DataFormat {
     FLUSHED_LOG_BASE(7),
     /** Orphans can be deleted without undo records. */
     ORPHAN_PURGE(7),
+    /** A collection can store its records in the order of its shard key, or of {@code _id} if it is clustered. */
+    ORDERED_RECORDS(7),
     /** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
@@ -41,6 +42,8 @@ public final class ShardKey {
     /** Fields of a key at the most: as many as an index may have. */
     public static final int MAX_FIELDS = 32;
 
+    private static final String LAYOUT_FIELDS = "layoutFields";
+
     /** Above every KeyString, so that the last chunk holds documents whose key is MaxKey itself. */
     private static final byte[] HIGHEST = {(byte) 0xFF, (byte) 0xFF};
 
@@ -57,7 +60,15 @@ public final class ShardKey {
     private final byte[] lowest;
     private final HashVersion hashVersion;
 
-    private ShardKey(BsonDocument pattern, BsonDocument defaults, List<Field> fields, HashVersion hashVersion) {
+    private final int layoutFields;
+
+    private ShardKey(
+            BsonDocument pattern,
+            BsonDocument defaults,
+            List<Field> fields,
+            HashVersion hashVersion,
+            int layoutFields) {
+        this.layoutFields = layoutFields;
         this.hashVersion = hashVersion;
         this.pattern = pattern;
         this.defaults = defaults;
@@ -103,7 +114,7 @@ public final class ShardKey {
             refuseCollision(pattern, seen, name);
             fields.add(new Field(name, path, isHashed, BsonNull.VALUE));
         }
-        return new ShardKey(pattern, new BsonDocument(), fields, HashVersion.V1);
+        return new ShardKey(pattern, new BsonDocument(), fields, HashVersion.V1, 0);
     }
 
     /**
@@ -125,7 +136,7 @@ public final class ShardKey {
     /** Reads {@link #toBson}. */
     public static ShardKey of(BsonDocument stored) {
         if (stored.isDocument("key")) {
-            return of(stored.getDocument("key")).withHashVersion(HashVersion.read(stored));
+            return of(stored.getDocument("key")).withMetadata(stored);
         }
         // A pattern's values are numbers and strings, so these two are no pattern.
         return stored.isDocument("pattern")
@@ -140,16 +151,63 @@ public final class ShardKey {
 
     /** Returns this key with the placement of invalid UTF-8 from before data format 6. */
     public ShardKey withoutBytePlacement() {
-        return new ShardKey(pattern, defaults, fields, hasHashed() ? hashVersion.forIndex() : HashVersion.V1);
+        return new ShardKey(
+                pattern, defaults, fields, hasHashed() ? hashVersion.forIndex() : HashVersion.V1, layoutFields);
     }
 
     public ShardKey withHashVersion(HashVersion version) {
-        return hasHashed() || version == HashVersion.V3 ? new ShardKey(pattern, defaults, fields, version) : this;
+        return hasHashed() || version == HashVersion.V3
+                ? new ShardKey(pattern, defaults, fields, version, layoutFields)
+                : this;
     }
 
     /** The stored form. A key with a newer hash is wrapped, so that an older router rejects it and does not misroute. */
     public BsonDocument toBson() {
-        return hashVersion == HashVersion.V1 ? describe() : hashVersion.write(new BsonDocument("key", describe()));
+        return hashVersion == HashVersion.V1 && layoutFields == 0
+                ? describe()
+                : writeMetadata(new BsonDocument("key", describe()));
+    }
+
+    /** Stores the hash version and the layout in a document, and returns it. */
+    public BsonDocument writeMetadata(BsonDocument metadata) {
+        if (layoutFields == 0) {
+            metadata.remove(LAYOUT_FIELDS);
+        } else {
+            metadata.put(LAYOUT_FIELDS, new BsonInt32(layoutFields));
+        }
+        return hashVersion.write(metadata);
+    }
+
+    /** Reads {@link #writeMetadata}. */
+    public ShardKey withMetadata(BsonDocument metadata) {
+        return withHashVersion(HashVersion.read(metadata))
+                .withLayoutFields(
+                        metadata.getNumber(LAYOUT_FIELDS, new BsonInt32(0)).intValue());
+    }
+
+    /** Returns how many leading fields order the collection's records; 0 in insertion order. It is not part of {@link #equals}. */
+    public int layoutFields() {
+        return layoutFields;
+    }
+
+    public ShardKey withLayoutFields(int count) {
+        return new ShardKey(pattern, defaults, fields, hashVersion, count);
+    }
+
+    /** Returns the key of the first {@code count} fields. */
+    public ShardKey prefix(int count) {
+        BsonDocument shorter = pattern.clone();
+        BsonDocument itsDefaults = defaults.clone();
+        for (String name : names.subList(count, size())) {
+            shorter.remove(name);
+            itsDefaults.remove(name);
+        }
+        return parse(shorter).withDefaults(itsDefaults).withHashVersion(hashVersion);
+    }
+
+    /** Returns a document's key in the shard key index. Throws ShardKeyNotFound for an array. */
+    public KeyString indexKeyOf(RawDocument document) {
+        return typedKeyOf(document, /* stored= */ false, /* byBytes= */ true);
     }
 
     /** The pattern, or {@code {pattern, defaults}} where there are defaults. */
@@ -185,7 +243,7 @@ public final class ShardKey {
         for (Field field : fields) {
             defaulted.add(new Field(field.name, field.path, field.hashed, values.get(field.name, BsonNull.VALUE)));
         }
-        return new ShardKey(pattern, values, defaulted, hashVersion);
+        return new ShardKey(pattern, values, defaulted, hashVersion, layoutFields);
     }
 
     /** A document and a field in it cannot both be of the key: no bound could be written down as a document. */
@@ -287,6 +345,10 @@ public final class ShardKey {
     }
 
     private byte[] keyOf(RawDocument document, boolean stored, boolean byBytes) {
+        return typedKeyOf(document, stored, byBytes).bytes();
+    }
+
+    private KeyString typedKeyOf(RawDocument document, boolean stored, boolean byBytes) {
         KeyStringBuilder key = KeyString.builder();
         for (Field field : fields) {
             RawCursor value = cursorAt(document, field, stored);
@@ -300,7 +362,7 @@ public final class ShardKey {
                 key.add(value, false);
             }
         }
-        return key.build().bytes();
+        return key.build();
     }
 
     private long hash(RawCursor value) {

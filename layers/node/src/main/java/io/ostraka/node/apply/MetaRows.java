@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.replication.LogPosition;
@@ -8,6 +9,7 @@ import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -114,6 +116,18 @@ public final class MetaRows {
     public static Totals totals(ReadView view, int ident) {
         byte[] value = view.get(Family.META, totalsKey(ident));
         return value == null ? Totals.ZERO : Totals.decode(value);
+    }
+
+    /** Returns the highest record number that a collection has had. */
+    public static long highestNumber(ReadView view, int ident) {
+        byte[] value = view.get(Family.META, totalsKey(ident));
+        return value == null
+                ? 0
+                : Totals.lastRecord(value)
+                        .orElseGet(() -> new RecordStore(ident)
+                                .last(view)
+                                .map(RecordId::number)
+                                .orElse(0L));
     }
 
     /** Returns the bytes of a collection's deleted documents that this member has not compacted. */

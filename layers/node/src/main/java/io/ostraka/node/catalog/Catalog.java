@@ -51,6 +51,7 @@ public final class Catalog {
             case CatalogChange.Rename(var ident, var to) -> update(ident, entry -> entry.with(to));
             case CatalogChange.SetUuid(var ident, var uuid) -> update(ident, entry -> entry.withUuid(uuid));
             case CatalogChange.SetOptions(var ident, var options) -> update(ident, entry -> entry.withOptions(options));
+            case CatalogChange.SetOrder(var ident, var order) -> update(ident, entry -> entry.withOrder(order));
             case CatalogChange.SetPreImages(var ident, var on) -> update(ident, entry -> entry.withPreImages(on));
             case CatalogChange.SetOwnership(var ident, var ownership) ->
                 update(ident, entry -> entry.withOwnership(ownership));

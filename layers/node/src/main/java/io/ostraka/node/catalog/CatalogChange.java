@@ -1,5 +1,6 @@
 package io.ostraka.node.catalog;
 
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import java.util.Optional;
@@ -33,6 +34,9 @@ public sealed interface CatalogChange {
 
     record SetOptions(int ident, BsonDocument options) implements CatalogChange {}
 
+    /** Changes the layout of an empty collection. Requires data format 7. */
+    record SetOrder(int ident, Optional<RecordOrder> order) implements CatalogChange {}
+
     record SetPreImages(int ident, boolean preImages) implements CatalogChange {}
 
     record SetOwnership(int ident, Optional<Ownership> ownership) implements CatalogChange {}
@@ -42,10 +46,10 @@ public sealed interface CatalogChange {
 
     record DropIndex(int ident, int index) implements CatalogChange {}
 
-    /** Documents with arrays at these fields' paths are in the index from now on. A build also reports the record number that it has {@code scanned} to, which format 1 members ignore. */
-    record AddMultikey(int ident, int index, long fields, long scanned) implements CatalogChange {
+    /** Documents with arrays at these fields' paths are in the index from now on. A build also reports the record that it has {@code scanned} to, which format 1 members ignore. */
+    record AddMultikey(int ident, int index, long fields, RecordId scanned) implements CatalogChange {
         public AddMultikey(int ident, int index, long fields) {
-            this(ident, index, fields, 0);
+            this(ident, index, fields, RecordId.START);
         }
     }
 
@@ -56,6 +60,11 @@ public sealed interface CatalogChange {
             case Rename(var ident, var to) -> named("rename", ident).append("to", new BsonString(to.toString()));
             case SetUuid(var ident, var uuid) -> named("uuid", ident).append("uuid", new BsonBinary(uuid));
             case SetOptions(var ident, var options) -> named("options", ident).append("options", options);
+            case SetOrder(var ident, var order) -> {
+                BsonDocument stored = named("order", ident);
+                order.ifPresent(each -> each.write(stored));
+                yield stored;
+            }
             case SetPreImages(var ident, var on) -> named("preImages", ident).append("on", BsonBoolean.valueOf(on));
             case SetOwnership(var ident, var ownership) -> {
                 BsonDocument stored = named("ownership", ident);
@@ -68,7 +77,7 @@ public sealed interface CatalogChange {
                 named("multikey", ident)
                         .append("index", new BsonInt32(index))
                         .append("fields", new BsonInt64(fields))
-                        .append("scanned", new BsonInt64(scanned));
+                        .append("scanned", scanned.toBson());
         };
     }
 
@@ -87,6 +96,7 @@ public sealed interface CatalogChange {
                 new Rename(ident, Namespace.parse(stored.getString("to").getValue()));
             case "uuid" -> new SetUuid(ident, stored.getBinary("uuid").asUuid());
             case "options" -> new SetOptions(ident, stored.getDocument("options"));
+            case "order" -> new SetOrder(ident, RecordOrder.read(stored));
             case "preImages" -> new SetPreImages(ident, stored.getBoolean("on").getValue());
             case "ownership" ->
                 new SetOwnership(
@@ -99,7 +109,7 @@ public sealed interface CatalogChange {
                         ident,
                         stored.getInt32("index").getValue(),
                         stored.getInt64("fields").getValue(),
-                        stored.getInt64("scanned", new BsonInt64(0)).getValue());
+                        RecordId.fromBson(stored.get("scanned", new BsonInt64(0))));
             default -> throw new IllegalArgumentException("unknown catalog change '" + change + "'");
         };
     }

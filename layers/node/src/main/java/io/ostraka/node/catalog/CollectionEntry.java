@@ -3,8 +3,10 @@ package io.ostraka.node.catalog;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -32,6 +34,7 @@ import org.bson.BsonString;
  * @param preImages whether oplog rows hold the document before because of a move
  * @param indexes the one on {@code _id} first
  * @param ownership what this shard owns of it; empty for a collection that is wholly here
+ * @param order the order of its records; empty for insertion order
  */
 public record CollectionEntry(
         int ident,
@@ -40,7 +43,8 @@ public record CollectionEntry(
         BsonDocument options,
         boolean preImages,
         List<IndexEntry> indexes,
-        Optional<Ownership> ownership)
+        Optional<Ownership> ownership,
+        Optional<RecordOrder> order)
         implements ReadableCollection {
     /** The option that is there where change streams are to be shown documents as they were before. */
     public static final String PRE_IMAGES = "changeStreamPreAndPostImages";
@@ -78,7 +82,26 @@ public record CollectionEntry(
 
     public CollectionEntry {
         Check.that(ident > 0, "an ident is positive");
-        indexes = named(options, indexes);
+        indexes = named(options, indexes).stream()
+                .map(index -> index.within(ident, order))
+                .toList();
+    }
+
+    /** Returns the ID under which a new document is stored. */
+    public RecordId recordId(RawDocument document, long number) {
+        return order.isEmpty()
+                ? RecordId.of(number)
+                : RecordId.of(order.get().keyOf(document).bytes(), number);
+    }
+
+    /** Whether a new version of a record needs another ID. */
+    public boolean relocates(RecordId id, RawDocument version) {
+        return order.isPresent() && !recordId(version, id.number()).equals(id);
+    }
+
+    /** Changes the order of a collection that has no records. */
+    public CollectionEntry withOrder(Optional<RecordOrder> next) {
+        return new CollectionEntry(ident, namespace, uuid, options, preImages, indexes, ownership, next);
     }
 
     /** The index on {@code _id} of a clustered collection has the name that its options give: hints and changes name it so. */
@@ -103,6 +126,7 @@ public record CollectionEntry(
                 options,
                 false,
                 List.of(IndexEntry.ofId(idIndex, collation(options))),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -129,7 +153,7 @@ public record CollectionEntry(
         if (ownership.isPresent()) {
             throw ILLEGAL_OPERATION.because("%s is sharded: a sharded collection cannot be capped", namespace);
         }
-        if (isClustered() || isTimeSeries()) {
+        if (isClustered() || order.isPresent() || isTimeSeries()) {
             throw INVALID_OPTIONS.because(
                     "%s cannot be capped: a capped collection can be neither a time series nor clustered", namespace);
         }
@@ -145,23 +169,23 @@ public record CollectionEntry(
     }
 
     CollectionEntry with(Namespace next) {
-        return new CollectionEntry(ident, next, uuid, options, preImages, indexes, ownership);
+        return new CollectionEntry(ident, next, uuid, options, preImages, indexes, ownership, order);
     }
 
     CollectionEntry withUuid(UUID next) {
-        return new CollectionEntry(ident, namespace, next, options, preImages, indexes, ownership);
+        return new CollectionEntry(ident, namespace, next, options, preImages, indexes, ownership, order);
     }
 
     CollectionEntry withOptions(BsonDocument next) {
-        return new CollectionEntry(ident, namespace, uuid, next, preImages, indexes, ownership);
+        return new CollectionEntry(ident, namespace, uuid, next, preImages, indexes, ownership, order);
     }
 
     CollectionEntry withPreImages(boolean next) {
-        return new CollectionEntry(ident, namespace, uuid, options, next, indexes, ownership);
+        return new CollectionEntry(ident, namespace, uuid, options, next, indexes, ownership, order);
     }
 
     public CollectionEntry withOwnership(Optional<Ownership> next) {
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, indexes, next);
+        return new CollectionEntry(ident, namespace, uuid, options, preImages, indexes, next, order);
     }
 
     /** With an index put in the place of the one of its ident, or added. */
@@ -177,13 +201,13 @@ public record CollectionEntry(
                             : next.size(),
                     index);
         }
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership);
+        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership, order);
     }
 
     CollectionEntry withoutIndex(int indexIdent) {
         List<IndexEntry> next = new ArrayList<>(indexes);
         next.removeIf(each -> each.ident() == indexIdent);
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership);
+        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership, order);
     }
 
     /** The greatest of its idents. */
@@ -207,6 +231,7 @@ public record CollectionEntry(
                 .append("preImages", BsonBoolean.valueOf(preImages))
                 .append("indexes", all);
         ownership.ifPresent(owned -> stored.append("ownership", owned.toBson()));
+        order.ifPresent(each -> each.write(stored));
         return stored;
     }
 
@@ -221,7 +246,8 @@ public record CollectionEntry(
                 stored.getDocument("options"),
                 stored.getBoolean("preImages").getValue(),
                 indexes,
-                Optional.ofNullable(stored.get("ownership")).map(owned -> Ownership.of(owned.asDocument())));
+                Optional.ofNullable(stored.get("ownership")).map(owned -> Ownership.of(owned.asDocument())),
+                RecordOrder.read(stored));
     }
 
     /** Throws BackgroundOperationInProgressForNamespace if an index is being built. */

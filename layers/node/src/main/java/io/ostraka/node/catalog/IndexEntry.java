@@ -4,10 +4,15 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.text.Language;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Rows;
+import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -21,10 +26,20 @@ import org.bson.BsonString;
  * @param state whether plans may use it
  * @param multikey bit i is set where some document holds, or held, an array on the path of field i
  * @param keyRules the ICU or Lucene release that generated the keys; empty if they depend on neither
- * @param scanned the record number up to which an unfinished build is complete
+ * @param scanned the record up to which an unfinished build is complete
+ * @param implicit present if the collection's records serve as the entries; derived by {@link CollectionEntry}
  */
 public record IndexEntry(
-        int ident, IndexDefinition definition, State state, long multikey, String keyRules, long scanned) {
+        int ident,
+        IndexDefinition definition,
+        State state,
+        long multikey,
+        String keyRules,
+        RecordId scanned,
+        Optional<Implicit> implicit) {
+    /** The ident and the order of a collection. */
+    public record Implicit(int collection, RecordOrder order) {}
+
     private static final String REBUILDING = "rebuilding with ";
 
     /** Where a stored text index names the version of its words. */
@@ -44,7 +59,39 @@ public record IndexEntry(
     }
 
     public IndexEntry(int ident, IndexDefinition definition, State state, long multikey) {
-        this(ident, definition, state, multikey, currentRules(definition), 0);
+        this(ident, definition, state, multikey, currentRules(definition), RecordId.START, Optional.empty());
+    }
+
+    IndexEntry within(int collection, Optional<RecordOrder> order) {
+        return order.isEmpty() && implicit.isEmpty()
+                ? this
+                : new IndexEntry(
+                        ident,
+                        definition,
+                        state,
+                        multikey,
+                        keyRules,
+                        scanned,
+                        order.filter(each -> each.replaces(this)).map(each -> new Implicit(collection, each)));
+    }
+
+    /** Whether the index has no entries of its own, because the records are in its order. */
+    public boolean isImplicit() {
+        return implicit.isPresent();
+    }
+
+    /** Returns where the entries are read. */
+    public IndexStore store() {
+        return implicit.isPresent()
+                ? new IndexStore(implicit.get().collection(), Family.RECORDS)
+                : new IndexStore(ident);
+    }
+
+    /** Returns the type bits of the entry that a cursor of {@link #store} is on. */
+    public byte[] typeBits(Rows entries) {
+        return implicit.isPresent()
+                ? implicit.get().order().keyOf(RawDocument.of(entries.value())).typeBits()
+                : entries.shortValue();
     }
 
     private static String currentRules(IndexDefinition definition) {
@@ -61,7 +108,8 @@ public record IndexEntry(
 
     /** Returns an empty replacement that writers maintain and readers ignore. */
     public IndexEntry rebuilding(int newIdent) {
-        return new IndexEntry(newIdent, definition, state, 0, REBUILDING + currentRules(definition), 0);
+        return new IndexEntry(
+                newIdent, definition, state, 0, REBUILDING + currentRules(definition), RecordId.START, implicit);
     }
 
     /** Throws TemporarilyUnavailable if the index is waiting for a rebuild. */
@@ -109,19 +157,20 @@ public record IndexEntry(
     }
 
     public IndexEntry with(State next) {
-        return new IndexEntry(ident, definition, next, multikey, keyRules, 0);
+        return new IndexEntry(ident, definition, next, multikey, keyRules, RecordId.START, implicit);
     }
 
     public IndexEntry with(IndexDefinition next) {
-        return new IndexEntry(ident, next, state, multikey, keyRules, scanned);
+        return new IndexEntry(ident, next, state, multikey, keyRules, scanned, implicit);
     }
 
     public IndexEntry withMultikey(long more) {
-        return new IndexEntry(ident, definition, state, multikey | more, keyRules, scanned);
+        return new IndexEntry(ident, definition, state, multikey | more, keyRules, scanned, implicit);
     }
 
-    IndexEntry scannedTo(long number) {
-        return new IndexEntry(ident, definition, state, multikey, keyRules, Math.max(scanned, number));
+    IndexEntry scannedTo(RecordId id) {
+        return new IndexEntry(
+                ident, definition, state, multikey, keyRules, id.compareTo(scanned) > 0 ? id : scanned, implicit);
     }
 
     BsonDocument toBson() {
@@ -137,8 +186,8 @@ public record IndexEntry(
         if (definition.hasUnicodeFolding()) {
             stored.put(UNICODE_FOLDING, BsonBoolean.TRUE);
         }
-        if (scanned > 0) {
-            stored.put("scanned", new BsonInt64(scanned));
+        if (!scanned.equals(RecordId.START)) {
+            stored.put("scanned", scanned.toBson());
         }
         return definition.hashVersion().orElse(HashVersion.V1).write(stored);
     }
@@ -156,6 +205,7 @@ public record IndexEntry(
                 stored.getBoolean("ready").getValue() ? State.READY : State.BUILDING,
                 stored.getInt64("multikey").getValue(),
                 rules.getValue(),
-                stored.getInt64("scanned", new BsonInt64(0)).getValue());
+                RecordId.fromBson(stored.get("scanned", new BsonInt64(0))),
+                Optional.empty());
     }
 }

@@ -10,10 +10,12 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.timeseries.TimeSeries;
+import io.ostraka.storage.IndexStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +35,19 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
     List<IndexEntry> indexes();
 
     Optional<Ownership> ownership();
+
+    /** Returns the order of the records, or empty for insertion order. */
+    default Optional<RecordOrder> order() {
+        return Optional.empty();
+    }
+
+    /** Returns the collection's key ranges in the index family: those of its stored indexes, and of its locators. */
+    default List<IndexStore> indexStores() {
+        return Stream.concat(
+                        indexes().stream().filter(index -> !index.isImplicit()).map(IndexEntry::store),
+                        order().map(_ -> new IndexStore(ident())).stream())
+                .toList();
+    }
 
     /** The limits of a capped collection. */
     default Optional<CollectionEntry.Capped> capped() {

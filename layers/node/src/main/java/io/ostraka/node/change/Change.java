@@ -75,10 +75,22 @@ public sealed interface Change {
     record Purge(int collection, long horizon, boolean contiguous) implements Change {}
 
     /** Adds an index entry. If {@code exact}, which requires data format 6, it is known not to exist. */
-    record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
+    record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {
+        /** Maps a record's number to its order key, under the collection's ident. Locators have no undo records. */
+        public static PutEntry locator(int collection, RecordId id) {
+            return new PutEntry(collection, new KeyString(new byte[0], id.orderKey()), RecordId.of(id.number()), false);
+        }
+    }
 
     /** Removes an index entry. If {@code exact}, which requires data format 6, it exists with the key's type bits. */
-    record DeleteEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
+    record DeleteEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {
+        private static final KeyString NO_KEY = new KeyString(new byte[0], new byte[0]);
+
+        /** Removes a {@link PutEntry#locator}. */
+        public static DeleteEntry locator(int collection, RecordId id) {
+            return new DeleteEntry(collection, NO_KEY, RecordId.of(id.number()), false);
+        }
+    }
 
     /** Gives the following oplog entries their position within a transaction across shards. Requires data format 6. */
     record EventStep(int step) implements Change {}

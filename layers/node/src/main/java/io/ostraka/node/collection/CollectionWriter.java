@@ -18,6 +18,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.StoredFormat;
@@ -119,7 +120,11 @@ public final class CollectionWriter {
         UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
         CollectionEntry entry = CollectionEntry.fresh(
                 term.nextIdent(), term.nextIdent(IndexDefinition.ID), namespace, uuid, definition.options());
-        entry = entry.withOwnership(definition.ownership());
+        entry = entry.withOwnership(definition.ownership())
+                .withOrder(RecordOrder.choose(
+                        entry,
+                        definition.ownership().map(Ownership::key),
+                        parts.format().getAsInt()));
         for (IndexDefinition index : definition.indexes()) {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(

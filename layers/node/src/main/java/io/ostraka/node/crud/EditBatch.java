@@ -71,6 +71,10 @@ final class EditBatch {
             return id != null && before == null;
         }
 
+        boolean relocates(CollectionEntry collection) {
+            return id != null && before != null && after != null && collection.relocates(id, after.document());
+        }
+
         Image image() {
             return Objects.requireNonNull(after == null ? before : after);
         }
@@ -212,6 +216,7 @@ final class EditBatch {
                         ? steps(view, current, statement)
                         : List.of(step(term, view, current, statement));
                 if (steps == null
+                        || steps.stream().anyMatch(step -> step.relocates(current))
                         || (current.capped().isPresent() && steps.stream().anyMatch(Step::inserts))) {
                     break;
                 }
@@ -253,7 +258,7 @@ final class EditBatch {
                     new Step(
                             edit,
                             new EditOutcome(document),
-                            term.nextRecord(collection),
+                            term.nextRecord(collection, document),
                             null,
                             image(collection, document)));
         }

@@ -52,10 +52,17 @@ final class EditGroup implements WaitingEdits.Candidate {
      *     retry
      * @param before the pre-image of the last document
      * @param after its post-image, unless it was deleted
+     * @param missing the documents, as they were found, whose records are gone
      */
     record Result(
-            int matched, int modified, boolean blocked, Optional<RawDocument> before, Optional<RawDocument> after) {
-        static final Result BLOCKED = new Result(0, 0, true, Optional.empty(), Optional.empty());
+            int matched,
+            int modified,
+            boolean blocked,
+            Optional<RawDocument> before,
+            Optional<RawDocument> after,
+            List<RawDocument> missing) {
+        static final Result NOTHING = new Result(0, 0, false, Optional.empty(), Optional.empty(), List.of());
+        static final Result BLOCKED = new Result(0, 0, true, Optional.empty(), Optional.empty(), List.of());
     }
 
     private record Edited(
@@ -79,6 +86,8 @@ final class EditGroup implements WaitingEdits.Candidate {
     private final PresentView present;
     private final Operation operation;
     private final List<Edited> edited = new ArrayList<>();
+    private final List<RawDocument> missing = new ArrayList<>();
+    private boolean relocated;
     private int matched;
     private long outputBytes;
     private final ProposalKeys heldKeys = new ProposalKeys();
@@ -134,7 +143,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                     return Result.BLOCKED;
                 }
                 if (!lock(each.getKey(), shardKey)) {
-                    return new Result(matched, edited.size(), false, lastBefore, lastAfter);
+                    return new Result(matched, edited.size(), false, lastBefore, lastAfter, missing);
                 }
                 if (isBlocked(shardKey)) {
                     return Result.BLOCKED;
@@ -158,12 +167,12 @@ final class EditGroup implements WaitingEdits.Candidate {
             present.close();
             recorded.session().addTo(changes, collection.uuid(), locks);
             proposed = true;
-            if (many || edited.isEmpty() || lastAfter.isEmpty()) {
+            if (many || relocated || edited.isEmpty() || lastAfter.isEmpty()) {
                 parts.proposer().propose(locks, changes, operation);
             } else {
                 parts.proposer().propose(locks, changes, new Behind(), operation);
             }
-            return new Result(matched, edited.size(), false, lastBefore, lastAfter);
+            return new Result(matched, edited.size(), false, lastBefore, lastAfter, missing);
         } finally {
             if (!proposed) {
                 present.close();
@@ -257,7 +266,10 @@ final class EditGroup implements WaitingEdits.Candidate {
                 return Optional.empty();
             }
             Optional<RawDocument> after = edit.applyIn(collection, pending);
-            if (after.isEmpty() || after.get().equals(pending) || !staysHere(pending, after.get())) {
+            if (after.isEmpty()
+                    || after.get().equals(pending)
+                    || collection.relocates(id, after.get())
+                    || !staysHere(pending, after.get())) {
                 return Optional.empty();
             }
             checkSize(after.get());
@@ -314,8 +326,11 @@ final class EditGroup implements WaitingEdits.Candidate {
     /** Returns false if the document's old or new shard key is in a critical section. */
     private boolean evaluate(View view, RecordId id, RawDocument seen) {
         Optional<RawDocument> found = view.document(collection, id);
-        if (found.isEmpty()
-                || (!found.get().equals(seen) && !selection.test(collection).test(found.get()))) {
+        if (found.isEmpty()) {
+            missing.add(seen);
+            return true;
+        }
+        if (!found.get().equals(seen) && !selection.test(collection).test(found.get())) {
             return true;
         }
         RawDocument before = found.get();
@@ -415,7 +430,14 @@ final class EditGroup implements WaitingEdits.Candidate {
 
     private void add(ChangeList changes, Edited each) {
         if (each.after.isPresent()) {
-            changes.update(collection, each.id, each.before, each.after.get(), each.keysBefore, each.keysAfter, true);
+            RecordId target = each.id;
+            if (collection.relocates(each.id, each.after.get())) {
+                // The new record needs no lock, because no other writer can find it before this proposal is applied.
+                target = term.nextRecord(collection, each.after.get());
+                relocated = true;
+            }
+            changes.update(
+                    collection, each.id, target, each.before, each.after.get(), each.keysBefore, each.keysAfter, true);
         } else {
             changes.delete(collection, each.id, each.before, each.keysBefore, true);
         }

@@ -18,6 +18,7 @@ import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.TransactionWriter;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -31,9 +32,11 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -127,7 +130,8 @@ public final class Editor {
         while (true) {
             operation.checkAlive();
             watch.note();
-            Optional<Row> found = first(namespace, selection, present.get(), operation);
+            View view = present.get();
+            Optional<Row> found = first(namespace, selection, view, operation);
             if (found.isEmpty()) {
                 if (upsert.isEmpty()) {
                     return EditOutcome.NOTHING;
@@ -159,7 +163,8 @@ public final class Editor {
                     namespace,
                     selection,
                     edit,
-                    Optional.empty(),
+                    view.catalog().get(namespace),
+                    false,
                     Map.of(found.get().id(), found.get().document()),
                     recorded,
                     present,
@@ -299,6 +304,7 @@ public final class Editor {
             Edit edit,
             Optional<WriteScope> within,
             Operation operation) {
+        Set<RecordId> followed = new HashSet<>();
         long matched = 0;
         long modified = 0;
         try (Execution execution = selection.open(view, collection)) {
@@ -320,10 +326,28 @@ public final class Editor {
                     EditGroup.Result result = unblocked(collection, selection, edit, group, operation);
                     matched += result.matched();
                     modified += result.modified();
+                    if (collection.order().isPresent() && !result.missing().isEmpty()) {
+                        relocated(view, collection, result.missing()).stream()
+                                .filter(found -> selection.test(collection).test(found.document())
+                                        && (within.isEmpty() || isWithin(within.get(), collection, found.document()))
+                                        && followed.add(found.id()))
+                                .forEach(found -> group.put(found.id(), found.document()));
+                    }
                 }
             }
         }
         return new EditOutcome(matched, modified, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Finds the records to which shard key updates have moved documents since a snapshot. */
+    private List<Lookup.Found> relocated(View scanned, CollectionEntry collection, List<RawDocument> documents) {
+        try (View now = parts.views().open()) {
+            return documents.stream()
+                    .flatMap(document ->
+                            Lookup.all(now, collection, collection.collation().key(document.find("_id"))).stream())
+                    .filter(found -> scanned.document(collection, found.id()).isEmpty())
+                    .toList();
+        }
     }
 
     static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
@@ -344,14 +368,7 @@ public final class Editor {
             watch.note();
             try (PresentView present = new PresentView(parts.views())) {
                 EditGroup.Result result = group(
-                        namespace,
-                        selection,
-                        edit,
-                        Optional.of(scanned),
-                        group,
-                        StatementRecorder.NOT,
-                        present,
-                        operation);
+                        namespace, selection, edit, scanned, true, group, StatementRecorder.NOT, present, operation);
                 if (!result.blocked()) {
                     return result;
                 }
@@ -360,12 +377,13 @@ public final class Editor {
         }
     }
 
-    /** Edits one group. {@code scanned} is the collection in which a multi-document edit found the records. */
+    /** Edits one group. {@code scanned} is the collection in which the records were found. */
     private EditGroup.Result group(
             Namespace namespace,
             Selection selection,
             Edit edit,
-            Optional<CollectionEntry> scanned,
+            CollectionEntry scanned,
+            boolean many,
             Map<RecordId, RawDocument> seen,
             StatementRecorder recorded,
             PresentView present,
@@ -373,15 +391,13 @@ public final class Editor {
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(namespace, false, operation);
         Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
-        boolean many = scanned.isPresent();
-        if (many && !scanned.map(CollectionEntry::ident).equals(collection.map(CollectionEntry::ident))) {
+        if (collection.isEmpty() || collection.get().ident() != scanned.ident()) {
             locks.close();
-            throw ErrorCode.QUERY_PLAN_KILLED.because(
-                    "Collection %s was dropped or renamed during the write", namespace);
-        }
-        if (collection.isEmpty()) {
-            locks.close();
-            return new EditGroup.Result(0, 0, false, Optional.empty(), Optional.empty());
+            if (many) {
+                throw ErrorCode.QUERY_PLAN_KILLED.because(
+                        "Collection %s was dropped or renamed during the write", namespace);
+            }
+            return EditGroup.Result.NOTHING;
         }
         return new EditGroup(parts, term, locks, collection.get(), selection, edit, many, recorded, present, operation)
                 .run(seen);

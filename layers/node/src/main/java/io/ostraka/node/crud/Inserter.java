@@ -359,7 +359,7 @@ public final class Inserter {
             locks.recordKeyPattern(collection.ident(), collection.ownership());
             List<RecordId> ids = new ArrayList<>();
             for (Ready ready : group) {
-                RecordId id = term.nextRecord(collection);
+                RecordId id = term.nextRecord(collection, ready.document);
                 locks.document(collection.ident(), id, ready.shardKey, operation);
                 ids.add(id);
             }

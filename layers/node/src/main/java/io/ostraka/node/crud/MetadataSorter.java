@@ -190,10 +190,8 @@ public final class MetadataSorter {
     /** Collects the {@code _id}s of one batch's unsorted measurements. Returns its last record, or empty at the end. */
     private static Optional<RecordId> scan(
             View view, CollectionEntry series, Optional<RecordId> after, List<BsonValue> ids) {
-        try (RecordScan records = new RecordScan(
-                view.store(),
-                new RecordStore(series.ident()),
-                after.map(RecordId::number).orElse(0L))) {
+        try (RecordScan records =
+                new RecordScan(view.store(), new RecordStore(series.ident()), after.orElse(RecordId.START))) {
             long bytes = 0;
             for (byte[] next = records.next(); next != null; next = records.next()) {
                 RawDocument measurement = RawDocument.of(next);

@@ -4,7 +4,6 @@ import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.disk.Garbage.Kind;
 import io.ostraka.node.disk.Garbage.Range;
@@ -155,8 +154,7 @@ final class GarbageSurvey {
         RecordStore records = new RecordStore(entry.ident());
         List<Range> ranges = new ArrayList<>();
         ranges.add(new Range(Family.RECORDS, records.start(), records.end(), target, liveBytes));
-        for (IndexEntry index : entry.indexes()) {
-            IndexStore entries = new IndexStore(index.ident());
+        for (IndexStore entries : entry.indexStores()) {
             ranges.add(new Range(Family.INDEX, entries.start(), entries.end(), Target.DELETED_KEYS, Long.MAX_VALUE));
         }
         return ranges;

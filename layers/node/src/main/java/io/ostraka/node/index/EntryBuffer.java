@@ -2,6 +2,7 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.query.sort.KeyedRuns;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -9,27 +10,27 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Sorts one run of index entries in a byte array, which the garbage collector need not trace. An entry is the length of
- * its key (4 bytes) and of its type bits (4), its key, its record number (8) and its type bits. Not thread-safe.
+ * its key (4 bytes) and of its value (4), its key, and its value: the type bits and the record ID. Not thread-safe.
  */
 @NullMarked
 final class EntryBuffer {
 
-    record Entry(KeyString key, long record) {
+    record Entry(KeyString key, RecordId record) {
         /** Decodes a row of {@link EntryBuffer#sorted}. */
         static Entry of(KeyedRuns.Row row) {
             byte[] value = row.value();
-            byte[] typeBits =
-                    value.length == Long.BYTES ? NO_TYPE_BITS : Arrays.copyOfRange(value, Long.BYTES, value.length);
-            return new Entry(new KeyString(row.key(), typeBits), Bytes.getLong(value, 0));
+            int id = value.length - RecordId.lengthAtEnd(value);
+            byte[] typeBits = id == 0 ? NO_TYPE_BITS : Arrays.copyOf(value, id);
+            return new Entry(new KeyString(row.key(), typeBits), RecordId.of(value, id, value.length));
         }
 
         int size() {
-            return HEADER + key.bytes().length + Long.BYTES + key.typeBits().length;
+            return HEADER + key.bytes().length + record.toByteArray().length + key.typeBits().length;
         }
     }
 
     private static final byte[] NO_TYPE_BITS = new byte[0];
-    private static final int TYPE_BITS_LENGTH = 4;
+    private static final int VALUE_LENGTH = 4;
     private static final int HEADER = 8;
 
     /** Longer keys are ordered by this prefix alone. The order affects only the speed of a build. */
@@ -50,10 +51,11 @@ final class EntryBuffer {
             entries = Arrays.copyOf(entries, Math.max(size + length, 2 * entries.length));
         }
         Bytes.putInt(entries, size, key.bytes().length);
-        Bytes.putInt(entries, size + TYPE_BITS_LENGTH, key.typeBits().length);
-        Bytes.putLong(entries, keyEnd, entry.record());
+        byte[] id = entry.record().toByteArray();
+        Bytes.putInt(entries, size + VALUE_LENGTH, key.typeBits().length + id.length);
         System.arraycopy(key.bytes(), 0, entries, size + HEADER, key.bytes().length);
-        System.arraycopy(key.typeBits(), 0, entries, keyEnd + Long.BYTES, key.typeBits().length);
+        System.arraycopy(key.typeBits(), 0, entries, keyEnd, key.typeBits().length);
+        System.arraycopy(id, 0, entries, size + length - id.length, id.length);
         size += length;
         count++;
     }
@@ -64,7 +66,7 @@ final class EntryBuffer {
 
     /** Returns the size of the entry at an offset. */
     private int length(int at) {
-        return HEADER + Bytes.getInt(entries, at) + Long.BYTES + Bytes.getInt(entries, at + TYPE_BITS_LENGTH);
+        return HEADER + Bytes.getInt(entries, at) + Bytes.getInt(entries, at + VALUE_LENGTH);
     }
 
     /** Returns the entries in key order, equal keys as they were added. Valid until the next change. */

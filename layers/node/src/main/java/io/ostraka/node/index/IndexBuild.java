@@ -1,6 +1,7 @@
 package io.ostraka.node.index;
 
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
@@ -26,7 +27,7 @@ final class IndexBuild {
     private final List<Integer> idents;
     private final Operation operation;
     private final long[] multikey;
-    private long scanned;
+    private RecordId scanned = RecordId.START;
     private long done;
     private boolean ended;
 
@@ -46,7 +47,10 @@ final class IndexBuild {
                 .map(ident -> IndexWriter.find(collection, ident))
                 .toList();
         // Loading an entry twice is harmless.
-        scanned = indexes.stream().mapToLong(IndexEntry::scanned).min().orElseThrow();
+        scanned = indexes.stream()
+                .map(IndexEntry::scanned)
+                .min(RecordId::compareTo)
+                .orElseThrow();
         while (!ended) {
             try (RecordWatch watch = parts.views().watchRecords(collection);
                     SegmentSorter sorter = new SegmentSorter(

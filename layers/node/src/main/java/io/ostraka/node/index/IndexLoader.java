@@ -46,7 +46,7 @@ final class IndexLoader {
     /** A client's write can queue behind a whole batch. */
     private static final int YIELDING_BATCH_ENTRIES = 2_000;
 
-    private static final int ENTRY_OVERHEAD_BYTES = 24;
+    private static final int ENTRY_OVERHEAD_BYTES = 16;
 
     private record Keyed(RecordId id, DocumentKeys keys) {}
 
@@ -156,15 +156,16 @@ final class IndexLoader {
         for (int i = 0; i < limit && hasRoom() && sorted.hasNext(); i++) {
             EntryBuffer.Entry entry = EntryBuffer.Entry.of(sorted.next());
             done++;
-            if (superseded.contains(entry.record())) {
+            RecordId id = entry.record();
+            if (superseded.contains(id.number())) {
                 continue;
             }
-            RecordId id = RecordId.of(entry.record());
+
             if (!tryLock(collection, id, locks)) {
-                superseded.add(entry.record());
+                superseded.add(id.number());
                 contended.add(id);
-            } else if (watch.hasChanged(entry.record())) {
-                superseded.add(entry.record());
+            } else if (watch.hasChanged(id.number())) {
+                superseded.add(id.number());
                 addCurrent(collection, index, id);
             } else {
                 add(id, new DocumentKeys(index, Set.of(entry.key()), 0));
@@ -191,7 +192,7 @@ final class IndexLoader {
     private void add(RecordId id, DocumentKeys keys) {
         batch.add(new Keyed(id, keys));
         for (KeyString key : keys.keys()) {
-            batchBytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
+            batchBytes += (long) key.bytes().length + id.toByteArray().length + ENTRY_OVERHEAD_BYTES;
         }
     }
 

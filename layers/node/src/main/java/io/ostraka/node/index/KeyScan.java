@@ -2,6 +2,7 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Cancellation;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Computes the index entries of a collection, in record order. Several threads read consecutive slices, each from a new
- * snapshot and without locks. Not thread-safe.
+ * snapshot and without locks. In key order, a slice's end is not known in advance, so one thread reads ahead.
+ * Not thread-safe.
  */
 @NullMarked
 final class KeyScan implements AutoCloseable {
@@ -34,10 +36,10 @@ final class KeyScan implements AutoCloseable {
     /**
      * The entries of consecutive records.
      *
-     * @param upTo the record number up to which the scan is complete
+     * @param upTo the record up to which the scan is complete
      * @param last whether no record follows
      */
-    record Slice(List<IndexEntries> indexes, int documents, long upTo, boolean last) {}
+    record Slice(List<IndexEntries> indexes, int documents, RecordId upTo, boolean last) {}
 
     /** The part of a slice that belongs to one index. */
     static final class IndexEntries {
@@ -45,11 +47,11 @@ final class KeyScan implements AutoCloseable {
         long multikey;
 
         /** Returns the heap size of the added entries. */
-        private long add(DocumentKeys keys, long record) {
+        private long add(DocumentKeys keys, RecordId record) {
             long bytes = 0;
             for (KeyString key : keys.keys()) {
                 entries.add(new EntryBuffer.Entry(key, record));
-                bytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
+                bytes += (long) key.bytes().length + record.toByteArray().length + ENTRY_OVERHEAD_BYTES;
             }
             multikey |= keys.multikey();
             return bytes;
@@ -75,21 +77,27 @@ final class KeyScan implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** Starts after a record number. A collection of few documents is read on the calling thread. */
+    /** Starts after a record. A collection of few documents is read on the calling thread. */
     KeyScan(
             WriteParts parts,
             Namespace namespace,
             List<Integer> idents,
-            long after,
+            RecordId after,
             long documents,
             Operation operation) {
         this.parts = parts;
         this.namespace = namespace;
         this.idents = idents;
         this.operation = operation;
-        assigned = after;
-        parallelism = BulkLimits.threads(documents);
-        executor = parallelism > 1 ? Thread.ofVirtual().name("index scan")::start : Runnable::run;
+        assigned = after.number();
+        int threads = BulkLimits.threads(documents);
+        executor = threads > 1 ? Thread.ofVirtual().name("index scan")::start : Runnable::run;
+        boolean ordered =
+                IndexWriter.target(parts.views().catalog(), namespace).order().isPresent();
+        parallelism = ordered ? 1 : threads;
+        if (ordered) {
+            tasks.add(start(after, Long.MAX_VALUE));
+        }
     }
 
     Slice next() {
@@ -98,13 +106,13 @@ final class KeyScan implements AutoCloseable {
         Slice slice = await(task);
         tasks.removeFirst();
         if (!slice.last()) {
-            if (slice.upTo() < task.to()) {
+            if (slice.upTo().number() < task.to()) {
                 tasks.addFirst(start(slice.upTo(), task.to()));
                 sliceRecords = Math.max(1, slice.documents() / 2);
             } else {
                 sliceRecords = Math.min(SLICE_RECORDS, sliceRecords + sliceRecords / 64 + 1);
             }
-            assigned = Math.max(assigned, slice.upTo());
+            assigned = Math.max(assigned, slice.upTo().number());
             fill();
         }
         return slice;
@@ -120,19 +128,19 @@ final class KeyScan implements AutoCloseable {
 
     private void fill() {
         while (tasks.size() < parallelism) {
-            tasks.addLast(start(assigned, assigned + sliceRecords));
+            tasks.addLast(start(RecordId.position(assigned), assigned + sliceRecords));
             assigned += sliceRecords;
         }
     }
 
-    private Task start(long after, long to) {
+    private Task start(RecordId after, long to) {
         // The keys are charged to the request, whichever thread computes them.
         Supplier<Slice> read = () -> Cancellation.checkedBy(operation::checkAlive, () -> readAndPace(after, to));
         return new Task(
                 to, CompletableFuture.supplyAsync(() -> operation.memory().call(read::get), executor));
     }
 
-    private Slice readAndPace(long after, long to) {
+    private Slice readAndPace(RecordId after, long to) {
         long began = parts.clock().nanos();
         Slice slice = read(after, to);
         if (!slice.last() && !closed) {
@@ -142,7 +150,7 @@ final class KeyScan implements AutoCloseable {
     }
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */
-    private Slice read(long after, long to) {
+    private Slice read(RecordId after, long to) {
         try (View view = parts.views().open()) {
             CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
             List<IndexEntry> indexes = idents.stream()
@@ -151,18 +159,21 @@ final class KeyScan implements AutoCloseable {
             List<IndexEntries> entries =
                     indexes.stream().map(_ -> new IndexEntries()).toList();
             long bytes = 0;
-            long upTo = after;
+            RecordId upTo = after;
             int documents = 0;
             try (RecordScan records =
                     new RecordScan(view.store(), new RecordStore(collection.ident()), after).withoutCaching()) {
-                while (upTo < to && bytes < WriteLimits.PROPOSAL_BYTES && !closed) {
+                while (upTo.number() < to
+                        && documents < SLICE_RECORDS
+                        && bytes < WriteLimits.PROPOSAL_BYTES
+                        && !closed) {
                     byte[] document = records.next();
                     if (document == null) {
                         return new Slice(entries, documents, upTo, true);
                     }
-                    upTo = records.id().number();
-                    if (upTo > to) {
-                        return new Slice(entries, documents, upTo - 1, false);
+                    upTo = records.id();
+                    if (upTo.number() > to) {
+                        return new Slice(entries, documents, RecordId.position(upTo.number() - 1), false);
                     }
                     RawDocument parsed = RawDocument.of(document);
                     for (int i = 0; i < indexes.size(); i++) {

@@ -277,7 +277,7 @@ public final class MigrationWriter {
                     : equal.stream()
                             .filter(each -> hasKeyOf(document, present(each).orElseThrow()))
                             .findFirst();
-            RecordId record = had.orElseGet(() -> term.nextRecord(target));
+            RecordId record = had.orElseGet(() -> term.nextRecord(target, document));
             touched.add(record);
             if (had.isPresent()) {
                 RawDocument before = present(record).orElseThrow();

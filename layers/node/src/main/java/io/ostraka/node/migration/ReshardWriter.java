@@ -139,15 +139,12 @@ public final class ReshardWriter {
     }
 
     /** Allocates a RecordId for this donor. */
-    private RecordId next(View view, CollectionEntry target) {
+    private RecordId next(View view, CollectionEntry target, RawDocument document) {
         if (last < 0) {
-            last = new RecordStore(target.ident())
-                    .last(view.store())
-                    .map(id -> id.number() / stream.donors)
-                    .orElse(0L);
+            last = view.highestNumber(target) / stream.donors;
         }
         last++;
-        return RecordId.of(last * stream.donors + stream.place);
+        return target.recordId(document, last * stream.donors + stream.place);
     }
 
     /** The state of one batch. */
@@ -189,7 +186,11 @@ public final class ReshardWriter {
         void insertCloned(RawDocument document) {
             WriteLimits.checkKeyBytes(changes.bytes());
             unsorted.inspect(target, document);
-            changes.copy(target, next(view, target), document, parts.indexer().keys(target, document));
+            changes.copy(
+                    target,
+                    next(view, target, document),
+                    document,
+                    parts.indexer().keys(target, document));
             inserted++;
         }
 
@@ -198,12 +199,16 @@ public final class ReshardWriter {
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
-            if (had.isEmpty()) {
-                RecordId fresh = stream.donorRanges.isPresent() ? term.nextRecord(target) : next(view, target);
-                changes.copy(target, fresh, document, keys);
-                had.add(fresh);
+            if (!had.isEmpty() && target.relocates(had.getFirst(), document)) {
+                RecordId previous = had.removeFirst();
+                changes.uncopy(
+                        target, previous, present(previous), parts.indexer().keys(target, present(previous)));
+                had.addFirst(insert(document, keys));
+                updated++;
+            } else if (had.isEmpty()) {
+                had.add(insert(document, keys));
                 insertedIds.add(document.get("_id"));
-                now.put(fresh, document);
+
                 inserted++;
             } else {
                 RecordId record = had.getFirst();
@@ -213,6 +218,14 @@ public final class ReshardWriter {
                 now.put(record, document);
                 updated++;
             }
+        }
+
+        private RecordId insert(RawDocument document, List<DocumentKeys> keys) {
+            RecordId id =
+                    stream.donorRanges.isPresent() ? term.nextRecord(target, document) : next(view, target, document);
+            changes.copy(target, id, document, keys);
+            now.put(id, document);
+            return id;
         }
 
         private void gone(RawCursor value) {

@@ -22,6 +22,7 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.Keys;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
@@ -107,20 +108,24 @@ public final class GlobalIndexWriter {
                         Optional.empty(),
                         new BsonDocument("msg", new BsonString("global index build")));
         long after = request.position().after();
+        long last;
+        try (View now = parts.views().open()) {
+            last = Math.min(request.position().last(), now.highestNumber(collection));
+        }
         try (Rows records = transaction.view().records(collection)) {
-            long last = Math.min(
-                    request.position().last(),
-                    records.last() ? RecordStore.recordId(records.key()).number() : 0);
-            boolean valid = records.seek(new RecordStore(collection.ident()).key(RecordId.of(after + 1)));
+            RecordId position = request.position().record();
+
+            boolean valid = records.seek(Keys.after(new RecordStore(collection.ident()).key(position)));
             long bytes = 0;
-            for (int count = 0;
-                    valid
-                            && count < SCAN_DOCUMENTS
-                            && bytes + transaction.entryChanges().bytes() < SCAN_BYTES;
-                    count++) {
+            int count = 0;
+            while (valid
+                    && count < SCAN_DOCUMENTS
+                    && bytes + transaction.entryChanges().bytes() < SCAN_BYTES) {
                 RecordId id = RecordStore.recordId(records.key());
                 RawDocument document = RawDocument.of(records.value());
-                if (View.owns(collection, document)) {
+                // The writers of later records have added their entries.
+                boolean predates = id.number() <= last;
+                if (predates && View.owns(collection, document)) {
                     if (count == 0) {
                         // A conflict restarts the transaction with this document locked.
                         var _ = writer.edited(collection, id, document, LOCK, false);
@@ -139,11 +144,13 @@ public final class GlobalIndexWriter {
                                     new GlobalIndexChanges.Image(document, keys),
                                     Set.of());
                 }
-                after = id.number();
+                count += predates ? 1 : 0;
+                position = id;
+                after = id.hasOrderKey() ? Math.min(after + 1, last - 1) : id.number();
                 bytes += document.size();
                 valid = records.next();
             }
-            return new ScanPosition(valid ? after : last, last);
+            return new ScanPosition(valid ? after : last, last, position);
         }
     }
 

@@ -109,7 +109,7 @@ public final class TransactionWriter {
         parts.validators().check(collection, document, operation);
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
-        RecordId id = transaction.term().nextRecord(collection);
+        RecordId id = transaction.term().nextRecord(collection, document);
         lock(collection, id, shardKey);
         transaction.markTouched(collection.ident(), id);
         checkOwned(collection, shardKey);
@@ -202,6 +202,7 @@ public final class TransactionWriter {
     private static boolean isSame(CollectionEntry now, CollectionEntry then) {
         return now.namespace().equals(then.namespace())
                 && now.options().equals(then.options())
+                && now.order().equals(then.order())
                 && now.globalIndexes().equals(then.globalIndexes())
                 && shapes(now).equals(shapes(then));
     }
@@ -412,8 +413,14 @@ public final class TransactionWriter {
 
         List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
         take(collection, id, keysAfter, keysBefore);
+        RecordId target = id;
+        if (collection.relocates(id, after.get())) {
+            target = transaction.term().nextRecord(collection, after.get());
+            lock(collection, target, DocumentOwnership.storedKey(collection, after.get()));
+            transaction.markTouched(collection.ident(), target);
+        }
         transaction.changes().editedBy(edit);
-        transaction.changes().update(collection, id, before, after.get(), keysBefore, keysAfter, true);
+        transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);
         wrote(collection, keyBefore, after.get());
         return outcome;
     }

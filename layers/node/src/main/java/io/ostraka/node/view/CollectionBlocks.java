@@ -1,6 +1,7 @@
 package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.column.BlockQuery;
@@ -84,7 +85,7 @@ record CollectionBlocks(View view, ReadableCollection collection, boolean counte
     public Source.Walk<Source.Stored> records(long block) {
         long first = block * BlockVersion.RECORDS;
         return new CollectionSource(view, collection, false)
-                .recordsBetween(Math.max(0, first - 1), first + BlockVersion.RECORDS);
+                .recordsBetween(RecordId.position(first - 1), first + BlockVersion.RECORDS);
     }
 
     @Override
@@ -118,7 +119,7 @@ record CollectionBlocks(View view, ReadableCollection collection, boolean counte
     @Override
     public DocumentStream documents(long block) {
         long first = block * BlockVersion.RECORDS;
-        RecordScan scan = new RecordScan(view.store(), new RecordStore(ident()), Math.max(0, first - 1));
+        RecordScan scan = new RecordScan(view.store(), new RecordStore(ident()), RecordId.position(first - 1));
         return new DocumentStream() {
             @Override
             public @Nullable RawDocument next() {

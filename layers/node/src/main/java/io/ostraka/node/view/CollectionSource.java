@@ -5,11 +5,14 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
+import io.ostraka.node.write.SessionCache.Stored;
 import io.ostraka.query.execute.BlockSource;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
+import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply.Entry;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -31,6 +34,7 @@ public final class CollectionSource implements TailedSource {
 
     private long ownershipChecks;
     private boolean ownsAll;
+    private Optional<IndexRangeScan> implicitScan = Optional.empty();
     private final View view;
     private final ReadableCollection collection;
     private final boolean counted;
@@ -73,7 +77,9 @@ public final class CollectionSource implements TailedSource {
         if (counted) {
             view.scanned(collection, false);
         }
-        return collection.isClustered() ? byId(backwards) : byRecord(backwards);
+        return collection.isClustered() && !collection.order().equals(Optional.of(RecordOrder.BY_ID))
+                ? byId(backwards)
+                : byRecord(backwards);
     }
 
     /** The records in the order of their {@code _id}s. */
@@ -131,11 +137,11 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
-        return recordsBetween(last.map(RecordId::number).orElse(0L), Long.MAX_VALUE);
+        return recordsBetween(last.orElse(RecordId.START), Long.MAX_VALUE);
     }
 
-    /** Scans the records between two numbers, both excluded. */
-    Walk<Stored> recordsBetween(long after, long before) {
+    /** Scans the records after a position and below a number. */
+    Walk<Stored> recordsBetween(RecordId after, long before) {
         RecordScan scan = new RecordScan(view.store(), new RecordStore(collection.ident()), after);
         return new Walk<>() {
             @Override
@@ -166,12 +172,20 @@ public final class CollectionSource implements TailedSource {
         if (counted && used.add(index.ident())) {
             view.used(index);
         }
-        return new IndexRangeScan(view, index, ranges, backwards, keys);
+        IndexRangeScan scan = new IndexRangeScan(view, index, ranges, backwards, keys);
+        if (index.isImplicit()) {
+            implicitScan = Optional.of(scan);
+        }
+        return scan;
     }
 
     @Override
     public Optional<RawDocument> fetch(RecordId id) {
-        Optional<RawDocument> document = view.document(collection, id);
+        Optional<RawDocument> document =
+                implicitScan.isPresent() ? implicitScan.get().document(id) : Optional.empty();
+        if (document.isEmpty()) {
+            document = view.document(collection, id);
+        }
         if (document.isPresent()) {
             sampler.examined(document.get());
             if (counted) {

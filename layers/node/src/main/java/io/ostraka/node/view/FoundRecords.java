@@ -29,11 +29,9 @@ final class FoundRecords {
                 : Optional.empty();
     }
 
-    /** It was found there. Records that no small number names, as those of clustered collections, are not kept. */
+    /** Remembers the number of the record that has an {@code _id}. */
     void found(int collection, KeyString id, RecordId record) {
-        if (record.toByteArray().length != RecordId.NUMBER_SIZE) {
-            return;
-        }
+
         long number = record.number();
         if (number > 0 && number <= NUMBER) {
             long hash = hash(collection, id);

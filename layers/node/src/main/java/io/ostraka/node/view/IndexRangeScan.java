@@ -1,6 +1,8 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexKeyRange;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class IndexRangeScan implements Source.Walk<Source.Entry> {
     private static final int FEW_RANGES = 8;
     private static final byte[] NOT_READ = new byte[0];
+    private final IndexEntry index;
     private final IndexStore store;
     private final Rows rows;
     private final Iterator<IndexKeyRange> ranges;
@@ -35,6 +38,7 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
     /** The key at which the next step continues, if it must seek. */
     private byte @Nullable [] target;
 
+    private @Nullable RecordId current;
     private boolean started;
     private boolean onRow;
     private boolean inRange;
@@ -42,7 +46,8 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
 
     IndexRangeScan(View view, IndexEntry index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
         index.checkReadable();
-        store = new IndexStore(index.ident());
+        this.index = index;
+        store = index.store();
         rows = store.ranges(view.store());
         this.ranges = ranges.iterator();
         this.backwards = backwards;
@@ -74,10 +79,14 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
             return null;
         }
         inRange = true;
+        current = IndexStore.recordId(key);
         return new Source.Entry(
-                keys ? IndexStore.keyString(key) : NOT_READ,
-                keys ? rows.shortValue() : NOT_READ,
-                IndexStore.recordId(key));
+                keys ? IndexStore.keyString(key) : NOT_READ, keys ? index.typeBits(rows) : NOT_READ, current);
+    }
+
+    /** Returns a document without another lookup, if this scan of an implicit index is on its record. */
+    Optional<RawDocument> document(RecordId id) {
+        return inRange && id.equals(current) ? Optional.of(RawDocument.of(rows.value())) : Optional.empty();
     }
 
     @Override
@@ -99,6 +108,7 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         long skipped = 0;
         while (skipped < count) {
             if (inRange && !backwards && commonEnd == null && rows.endsExactly()) {
+                current = null;
                 skipped += rows.skip(count - skipped);
                 inRange = skipped == count;
             } else if (next() == null) {

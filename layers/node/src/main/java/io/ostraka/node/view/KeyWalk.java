@@ -48,7 +48,7 @@ public final class KeyWalk implements AutoCloseable {
         index = supporting(collection, key)
                 .orElseThrow(() -> INDEX_NOT_FOUND.because(
                         "couldn't find index over splitting key %s in %s", key, collection.namespace()));
-        store = new IndexStore(index.ident());
+        store = index.store();
         from = store.from(range.min());
         end = store.from(range.max());
         firsts = new FirstKeys(collection, index);
@@ -89,7 +89,7 @@ public final class KeyWalk implements AutoCloseable {
             return false;
         }
         keyBytes = IndexStore.keyString(row);
-        typeBits = rows.value();
+        typeBits = index.typeBits(rows);
         id = IndexStore.recordId(row);
         return true;
     }
@@ -106,7 +106,9 @@ public final class KeyWalk implements AutoCloseable {
 
     /** The document. */
     public RawDocument document() {
-        return view.document(collection, id).orElseThrow();
+        return index.isImplicit()
+                ? RawDocument.of(rows.value())
+                : view.document(collection, id).orElseThrow();
     }
 
     /** The shard key's values, hashed where it is: a bound before this document and after all smaller ones. */

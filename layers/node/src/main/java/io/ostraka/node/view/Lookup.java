@@ -6,6 +6,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
@@ -104,9 +105,20 @@ public final class Lookup {
         }
         return view.found()
                 .guess(collection.ident(), id)
-                .flatMap(record -> view.document(collection, record)
-                        .filter(found -> isOf(found, id) && View.owns(collection, found))
-                        .map(found -> new Found(record, found)));
+                .flatMap(numbered -> byNumber(view, collection, numbered))
+                .filter(found -> isOf(found.document(), id) && View.owns(collection, found.document()));
+    }
+
+    /** In key order, only the cache finds a record by its number faster than the index would. */
+    private static Optional<Found> byNumber(View view, ReadableCollection collection, RecordId numbered) {
+        Optional<RecordOrder> order = collection.order();
+        if (order.isEmpty()) {
+            return view.document(collection, numbered).map(document -> new Found(numbered, document));
+        }
+        return Optional.ofNullable(view.store().cachedRecord(collection.ident(), numbered.number()))
+                .map(RawDocument::of)
+                .map(document ->
+                        new Found(RecordId.of(order.get().keyOf(document).bytes(), numbered.number()), document));
     }
 
     private static boolean isOf(RawDocument document, KeyString id) {

@@ -7,8 +7,6 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,18 +39,19 @@ final class RandomSample {
                 || query.limit() > 0
                 || query.hint().isPresent()
                 || !query.metadata().isEmpty()
-                || view.shown(collection).isPresent()) {
+                || view.shown(collection).isPresent()
+                || (collection.order().isPresent() && view.store().isLayered(collection.ident()))) {
             return Optional.empty();
         }
         long population = view.totals(collection).owned();
         long probes = population / DOCUMENTS_PER_PROBE;
         Set<RecordId> drawn = new LinkedHashSet<>();
-        try (Rows rows = view.records(collection)) {
-            if (sample.count() > probes || !rows.first()) {
+        try (RecordNumbers numbers = new RecordNumbers(view, collection)) {
+            long first = numbers.first();
+            if (sample.count() > probes || first == 0) {
                 return Optional.empty();
             }
-            long first = RecordStore.recordId(rows.key()).number();
-            long last = rows.last() ? RecordStore.recordId(rows.key()).number() : first;
+            long last = numbers.last();
             RandomGenerator random = selection.context().splitRandom();
             CollectionSource source = new CollectionSource(view, collection, false);
             while (drawn.size() < sample.count()) {
@@ -60,10 +59,11 @@ final class RandomSample {
                     return Optional.empty();
                 }
                 selection.context().interruption().check();
-                RecordId id = RecordId.of(random.nextLong(first, last + 1));
-                if (view.document(collection, id).filter(source::owns).isPresent()) {
-                    drawn.add(id);
-                }
+                view.locate(collection, random.nextLong(first, last + 1))
+                        .filter(id -> view.document(collection, id)
+                                .filter(source::owns)
+                                .isPresent())
+                        .ifPresent(drawn::add);
             }
         }
         List<Stage> stages = new ArrayList<>(rest.stages());

@@ -18,7 +18,7 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Family;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
@@ -128,9 +128,23 @@ public final class View implements AutoCloseable {
         return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
     }
 
+    /** Returns the ID that the record with a number has, if it exists. See {@link RecordNumbers} for past snapshots. */
+    Optional<RecordId> locate(ReadableCollection collection, long number) {
+        RecordId numbered = RecordId.of(number);
+        return collection.order().isEmpty()
+                ? Optional.of(numbered)
+                : Optional.ofNullable(store.get(Family.INDEX, new RecordStore(collection.ident()).key(numbered)))
+                        .map(key -> RecordId.of(key, number));
+    }
+
     /** Whether the counters match the documents. They include a prepared transaction only from when it was applied. */
     public boolean hasExactTotals() {
         return !CommitIndex.appliedLate(store, time());
+    }
+
+    /** Returns the highest record number that a collection has had. */
+    public long highestNumber(ReadableCollection collection) {
+        return MetaRows.highestNumber(store, collection.ident());
     }
 
     /** The counters of a collection. */
@@ -153,13 +167,13 @@ public final class View implements AutoCloseable {
     /** All entries of an index in key order, of owned documents or not; before the first. */
     public Rows entries(IndexEntry index) {
         index.checkReadable();
-        return new IndexStore(index.ident()).rows(store);
+        return index.store().rows(store);
     }
 
     /** To look for records by their keys in an index, owned or not. */
     public KeyLookup lookup(IndexEntry index) {
         index.checkReadable();
-        return new IndexStore(index.ident()).lookup(store);
+        return index.store().lookup(store);
     }
 
     /** A plan uses an index. */

@@ -9,10 +9,12 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -49,6 +52,28 @@ public final class AtomicWrite {
     /** Returns a writer that fails with LockTimeout after waiting this long for a collection's lock. */
     public AtomicWrite withLockTimeout(long nanos) {
         return new AtomicWrite(parts, nanos);
+    }
+
+    /** Gives a collection the layout of its shard key, unless it has records. Only a change takes the exclusive lock. */
+    public void adoptLayout(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
+        Function<View, Optional<CatalogChange.SetOrder>> change = view -> view.find(namespace)
+                .filter(entry -> entry.uuid().equals(uuid) && view.totals(entry).documents() == 0)
+                .flatMap(entry -> {
+                    Optional<RecordOrder> order = RecordOrder.choose(
+                            entry, Optional.of(key), parts.format().getAsInt());
+                    return order.equals(entry.order())
+                            ? Optional.empty()
+                            : Optional.of(new CatalogChange.SetOrder(entry.ident(), order));
+                });
+        try (View view = parts.views().open()) {
+            if (change.apply(view).isEmpty()) {
+                return;
+            }
+        }
+        run(List.of(namespace), List.of(), operation, write -> {
+            change.apply(write.view).ifPresent(write.changes::catalog);
+            return null;
+        });
     }
 
     /** What is decided under the locks. Throwing leaves everything as it was. */
@@ -193,7 +218,7 @@ public final class AtomicWrite {
                 changes.update(entry, record, before, prepared, keysBefore, keys, true);
                 remember(namespace, id, new Pending(record, Optional.of(prepared)));
             } else {
-                RecordId record = term.nextRecord(entry);
+                RecordId record = term.nextRecord(entry, prepared);
                 check.take(record, keys, List.of());
                 changes.insert(entry, record, prepared, keys, true);
                 remember(namespace, id, new Pending(record, Optional.of(prepared)));

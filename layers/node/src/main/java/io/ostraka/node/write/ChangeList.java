@@ -303,14 +303,33 @@ public final class ChangeList {
 
     private int putNew(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+        Check.that(id.hasOrderKey() == collection.order().isPresent(), "a record has its collection's layout");
         int at = put(collection, id, document);
+        if (id.hasOrderKey()) {
+            changes.add(Change.PutEntry.locator(collection.ident(), id));
+            bytes += 2L * id.toByteArray().length;
+        }
         keys.forEach(each -> add(collection, each, each.keys(), id));
         count(collection, DocumentSum.of(document), owned);
         return at;
     }
 
+    /** Updates a record that keeps its ID. */
     public void update(
             CollectionEntry collection,
+            RecordId id,
+            RawDocument before,
+            RawDocument after,
+            List<DocumentKeys> keysBefore,
+            List<DocumentKeys> keysAfter,
+            boolean owned) {
+        update(collection, id, id, before, after, keysBefore, keysAfter, owned);
+    }
+
+    /** Updates a record, and moves it if the IDs differ. Either way, the oplog shows one update. */
+    public void update(
+            CollectionEntry collection,
+            RecordId previous,
             RecordId id,
             RawDocument before,
             RawDocument after,
@@ -323,10 +342,19 @@ public final class ChangeList {
                     new GlobalIndexChanges.Image(before, keysBefore),
                     new GlobalIndexChanges.Image(after, keysAfter));
         }
-        int at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
+        int at;
+        if (previous.equals(id)) {
+            at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
+        } else {
+            addsTo(collection);
+            takeAway(collection, previous, before, keysBefore, owned);
+            at = putNew(collection, id, after, keysAfter, owned);
+            records++;
+        }
         // Tools read the server's own documents from the log.
         if (versioned
                 && !moved
+                && previous.equals(id)
                 && after.size() >= MIN_PATCHED_BYTES
                 && !isMetadata(collection)
                 && collection.capped().isEmpty()) {
@@ -401,6 +429,10 @@ public final class ChangeList {
     private void takeAway(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         changes.add(new Change.DeleteRecord(collection.ident(), id));
+        if (id.hasOrderKey()) {
+            changes.add(Change.DeleteEntry.locator(collection.ident(), id));
+            bytes += id.toByteArray().length;
+        }
         keys.forEach(each -> each.keys().forEach(key -> remove(each, key, id)));
         bytes += 24;
         count(collection, DocumentSum.of(document).negated(), owned);
@@ -595,10 +627,13 @@ public final class ChangeList {
     }
 
     private void add(CollectionEntry collection, DocumentKeys keys, Collection<KeyString> fresh, RecordId id) {
+        if (keys.index().isImplicit()) {
+            return;
+        }
         for (KeyString key : fresh) {
             changes.add(new Change.PutEntry(
                     keys.index().ident(), key, id, versioned && keys.index().isReady()));
-            bytes += key.bytes().length + 24L;
+            bytes += key.bytes().length + 16L + id.toByteArray().length;
         }
         if ((keys.multikey() & ~keys.index().multikey()) != 0) {
             CatalogChange.AddMultikey mark = new CatalogChange.AddMultikey(
@@ -615,9 +650,12 @@ public final class ChangeList {
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
+        if (keys.index().isImplicit()) {
+            return;
+        }
         changes.add(new Change.DeleteEntry(
                 keys.index().ident(), key, id, versioned && keys.index().isReady()));
-        bytes += key.bytes().length + 24L;
+        bytes += key.bytes().length + 16L + id.toByteArray().length;
     }
 
     private void count(CollectionEntry collection, DocumentSum documents, boolean owned) {

@@ -76,6 +76,10 @@ public enum DocumentOwnership {
 
     /** @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where it has none */
     public static Optional<byte[]> shardKey(CollectionEntry collection, RawDocument document) {
+        if (collection.ownership().isEmpty()) {
+            // A collection keeps its layout when its shard leaves the cluster.
+            collection.order().ifPresent(order -> order.keyOf(document));
+        }
         return collection.ownership().map(ownership -> {
             byte[] key = ownership.key().keyOf(document);
             ownership.retainedKey().ifPresent(retained -> checkFits(collection, retained, document));

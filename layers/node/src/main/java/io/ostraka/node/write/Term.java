@@ -1,7 +1,9 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.prepared.PreparedLocks;
@@ -11,7 +13,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.RecordStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -111,19 +112,27 @@ public final class Term {
         return lastMany.incrementAndGet();
     }
 
-    /** The next RecordId of a collection, above all that are stored or were given in this term. */
+    /** Returns the ID of a new document. */
+    public RecordId nextRecord(CollectionEntry collection, RawDocument document) {
+        return collection.recordId(document, nextRecord(collection).number());
+    }
+
+    /** Returns an ID in insertion order, whose number is above all that were stored or were given in this term. */
     public RecordId nextRecord(CollectionEntry collection) {
-        return RecordId.of(lastRecord
-                .computeIfAbsent(collection.ident(), this::highestStored)
-                .incrementAndGet());
+        return RecordId.of(reserveRecords(collection, 1));
+    }
+
+    /** Returns the first of {@code count} consecutive, unused record numbers. */
+    public long reserveRecords(CollectionEntry collection, int count) {
+        return lastRecord
+                        .computeIfAbsent(collection.ident(), this::highestStored)
+                        .getAndAdd(count)
+                + 1;
     }
 
     private AtomicLong highestStored(int ident) {
         try (View view = views.open()) {
-            long stored = new RecordStore(ident)
-                    .last(view.store())
-                    .map(RecordId::number)
-                    .orElse(0L);
+            long stored = MetaRows.highestNumber(view.store(), ident);
             return new AtomicLong(Math.max(stored, prepared.highestRecord(ident)));
         }
     }

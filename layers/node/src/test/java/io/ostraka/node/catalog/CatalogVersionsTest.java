@@ -15,7 +15,14 @@ import org.junit.jupiter.api.Test;
 class CatalogVersionsTest {
     private static CollectionEntry entry(int ident, Namespace name) {
         return new CollectionEntry(
-                ident, name, new UUID(0, ident), new BsonDocument(), false, List.of(), Optional.empty());
+                ident,
+                name,
+                new UUID(0, ident),
+                new BsonDocument(),
+                false,
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Full copies would take over 20 GB. */

@@ -3,6 +3,7 @@ package io.ostraka.node.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.member.FolderSpill;
 import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.storage.directory.SpillFolder;
@@ -36,7 +37,7 @@ class EntryBufferTest {
                     KeyString key = KeyString.of(
                             new BsonString("é".repeat(random.nextInt(12))),
                             random.nextBoolean() ? new BsonInt32(number) : new BsonDouble(number));
-                    expected.add(new EntryBuffer.Entry(key, record));
+                    expected.add(new EntryBuffer.Entry(key, RecordId.of(new byte[(int) (record % 300)], record + 1L)));
                     buffer.add(expected.getLast());
                     if (buffer.size() > runBytes) {
                         runs.add(buffer.sorted());

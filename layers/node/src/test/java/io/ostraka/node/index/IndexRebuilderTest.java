@@ -3,6 +3,7 @@ package io.ostraka.node.index;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
@@ -50,7 +51,14 @@ class IndexRebuilderTest {
                     changes.catalog(new CatalogChange.DropIndex(existing.get().ident(), index.ident()));
                     changes.catalog(new CatalogChange.PutIndex(
                             existing.get().ident(),
-                            new IndexEntry(term.nextIdent(), index.definition(), index.state(), 0, "1.0", 0)));
+                            new IndexEntry(
+                                    term.nextIdent(),
+                                    index.definition(),
+                                    index.state(),
+                                    0,
+                                    "1.0",
+                                    RecordId.START,
+                                    Optional.empty())));
                 }
                 return true;
             });
@@ -117,7 +125,8 @@ class IndexRebuilderTest {
                 changes.catalog(
                         new CatalogChange.PutIndex(existing.orElseThrow().ident(), index));
                 // The first record's entry is left out, which shows whether the build scans it again.
-                changes.catalog(new CatalogChange.AddMultikey(existing.get().ident(), index.ident(), 0, 1));
+                changes.catalog(
+                        new CatalogChange.AddMultikey(existing.get().ident(), index.ident(), 0, RecordId.of(1)));
                 return true;
             });
             test.reopen();

@@ -3,6 +3,7 @@ package io.ostraka.node.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.FolderSpill;
 import io.ostraka.storage.directory.Ballast;
@@ -29,7 +30,10 @@ class SegmentSorterTest {
             while (!sorter.isFull()) {
                 int index = random.nextInt(4) / 3;
                 long value = random.nextInt(256);
-                sorter.add(index, new EntryBuffer.Entry(new KeyString(new byte[] {(byte) value}, new byte[0]), value));
+                sorter.add(
+                        index,
+                        new EntryBuffer.Entry(
+                                new KeyString(new byte[] {(byte) value}, new byte[0]), RecordId.position(value)));
                 added.get(index).add(value);
             }
             assertThat(files.bytes()).isBetween(90_000L, 101_000L);
@@ -38,8 +42,8 @@ class SegmentSorterTest {
                 List<Long> read = new ArrayList<>();
                 sorter.drain(
                         index,
-                        rows -> rows.forEachRemaining(
-                                row -> read.add(EntryBuffer.Entry.of(row).record())));
+                        rows -> rows.forEachRemaining(row ->
+                                read.add(EntryBuffer.Entry.of(row).record().number())));
                 assertThat(read).isEqualTo(added.get(index).stream().sorted().toList());
             }
             assertThat(files.bytes()).isZero();

@@ -24,7 +24,14 @@ class DocumentOwnershipTest {
     private static final ShardKey REFINED =
             ShardKey.parse(new BsonDocument("k", new BsonInt32(1)).append("l", new BsonInt32(1)));
     private static final CollectionEntry UNTRACKED = new CollectionEntry(
-            1, new Namespace("d", "c"), new UUID(1, 1), new BsonDocument(), false, List.of(), Optional.empty());
+            1,
+            new Namespace("d", "c"),
+            new UUID(1, 1),
+            new BsonDocument(),
+            false,
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
     private static final byte[] INSIDE = {0x30};
 
     private static CollectionEntry by(ShardKey key, boolean owns) {

@@ -1,7 +1,6 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
@@ -56,7 +55,7 @@ public record CollectionRow(
         } else {
             row.put(KEY_DEFAULTS, key.defaults());
         }
-        return key.hashVersion().write(row);
+        return key.writeMetadata(row);
     }
 
     public static CollectionRow of(BsonDocument row) {
@@ -65,7 +64,7 @@ public record CollectionRow(
                 row.getBinary("uuid").asUuid(),
                 ShardKey.parse(row.getDocument("key"))
                         .withDefaults(row.getDocument(KEY_DEFAULTS, new BsonDocument()))
-                        .withHashVersion(HashVersion.read(row)),
+                        .withMetadata(row),
                 new Generation(row.getObjectId("lastmodEpoch").getValue(), row.getTimestamp("timestamp")),
                 row);
     }
@@ -208,6 +207,10 @@ public record CollectionRow(
     public CollectionRow withTimeSeries(BsonDocument options) {
         return new CollectionRow(
                 namespace, uuid, key, generation, document.clone().append("timeseriesFields", options));
+    }
+
+    public boolean isTimeSeries() {
+        return document.containsKey("timeseriesFields");
     }
 
     public List<StoredGlobalIndex> globalIndexes() {

@@ -12,6 +12,7 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.LayoutOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.lock.LockRequest;
@@ -71,7 +72,8 @@ public final class ShardCollection implements Coordinator {
             ObjectId epoch,
             BsonTimestamp timestamp,
             long wallMillis,
-            Optional<GlobalOption> conversion) {
+            Optional<GlobalOption> conversion,
+            LayoutOption layout) {
         public Request(
                 Namespace namespace,
                 ShardKey key,
@@ -82,7 +84,18 @@ public final class ShardCollection implements Coordinator {
                 ObjectId epoch,
                 BsonTimestamp timestamp,
                 long wallMillis) {
-            this(namespace, key, options, shards, chunks, homes, epoch, timestamp, wallMillis, Optional.empty());
+            this(
+                    namespace,
+                    key,
+                    options,
+                    shards,
+                    chunks,
+                    homes,
+                    epoch,
+                    timestamp,
+                    wallMillis,
+                    Optional.empty(),
+                    LayoutOption.DEFAULT);
         }
 
         public boolean has(ShardingOption option) {
@@ -110,6 +123,7 @@ public final class ShardCollection implements Coordinator {
                     .append(
                             GlobalOption.CONVERSION,
                             conversion.<BsonValue>map(GlobalOption::toBson).orElse(BsonBoolean.FALSE))
+                    .append(LayoutOption.FIELD, new BsonString(layout.name()))
                     .append("unsplittable", BsonBoolean.valueOf(has(ShardingOption.UNSPLITTABLE)));
         }
 
@@ -140,7 +154,10 @@ public final class ShardCollection implements Coordinator {
                     stored.getObjectId("epoch").getValue(),
                     stored.getTimestamp("timestamp"),
                     stored.getDateTime("at").getValue(),
-                    GlobalOption.parse(stored, GlobalOption.CONVERSION));
+                    GlobalOption.parse(stored, GlobalOption.CONVERSION),
+                    LayoutOption.valueOf(
+                            stored.getString(LayoutOption.FIELD, new BsonString(LayoutOption.DEFAULT.name()))
+                                    .getValue()));
         }
     }
 
@@ -248,6 +265,7 @@ public final class ShardCollection implements Coordinator {
                                 prepared().indexes());
                     }
                     var _ = converted();
+                    var _ = storedKey();
                 } catch (CommandException unsupported) {
                     error = unsupported.toReply();
                     yield become(State.ABORT);
@@ -308,6 +326,7 @@ public final class ShardCollection implements Coordinator {
             case NEW, DONE -> List.of();
             case PREPARE -> List.of(new Effect.Call("prepare", Map.of(primary(), prepareCommand())));
             case PARTICIPANTS -> {
+                // Shards adopt the layout after the commit, so an abort leaves none behind.
                 Map<ShardId, BsonDocument> commands = new HashMap<>();
                 for (ShardId shard : participants()) {
                     commands.put(
@@ -317,7 +336,7 @@ public final class ShardCollection implements Coordinator {
                                             uuid(),
                                             prepared().options(),
                                             prepared().indexes(),
-                                            Optional.of(request.key))
+                                            Optional.of(request.key.withLayoutFields(0)))
                                     .toBson());
                 }
                 yield List.of(new Effect.Call("participants", commands));
@@ -350,12 +369,20 @@ public final class ShardCollection implements Coordinator {
         return prepared().uuid();
     }
 
+    private ShardKey storedKey() {
+        return request.layout.restrict(
+                request.key,
+                request.namespace,
+                prepared().options().containsKey("timeseries"),
+                !prepared().empty());
+    }
+
     private CollectionRow row() {
         Generation generation = new Generation(request.epoch, request.timestamp);
         CollectionRow row = CollectionRow.create(
                 request.namespace,
                 uuid(),
-                request.key,
+                storedKey(),
                 request.has(ShardingOption.UNIQUE),
                 generation,
                 request.wallMillis);

@@ -15,12 +15,27 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class CloneLimit {
-    private final AtomicReference<Optional<RecordId>> last = new AtomicReference<>(Optional.empty());
+    /** The highest number and the last ID of a collection, which belong to one record only in insertion order. */
+    public record Bounds(long number, RecordId last) implements Predicate<RecordId> {
+        /** Whether a record is cloned. */
+        @Override
+        public boolean test(RecordId id) {
+            return id.number() <= number;
+        }
+
+        /** Whether a scan in record order can end at this record. */
+        public boolean endsAt(RecordId id) {
+            return id.compareTo(last) > 0;
+        }
+    }
+
+    private final AtomicReference<Optional<Bounds>> bounds = new AtomicReference<>(Optional.empty());
 
     /** Selects the records to clone. The snapshot must not be older than the start of the recipient's oplog. */
-    public Predicate<RecordId> included(View view, CollectionEntry collection) {
-        Optional<RecordId> limit =
-                last.updateAndGet(known -> known.or(() -> new RecordStore(collection.ident()).last(view.store())));
-        return id -> limit.isEmpty() || id.compareTo(limit.get()) <= 0;
+    public Bounds included(View view, CollectionEntry collection) {
+        return bounds.updateAndGet(known -> known.or(() -> Optional.of(new Bounds(
+                        view.highestNumber(collection),
+                        new RecordStore(collection.ident()).last(view.store()).orElse(RecordId.START)))))
+                .orElseThrow();
     }
 }

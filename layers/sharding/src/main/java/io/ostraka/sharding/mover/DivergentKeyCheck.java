@@ -2,6 +2,7 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -57,7 +58,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
         // Neither this scan nor this term's writers see the documents of an inherited transaction.
         boolean complete = !term.prepared().hasInherited();
         CloneLimit limit = new CloneLimit();
-        long after = 0;
+        RecordId after = RecordId.START;
         while (true) {
             checkRunning.run();
             long began = parts.clock().nanos();
@@ -68,7 +69,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
                 int bytes = 0;
                 while (bytes < BATCH_BYTES) {
                     byte[] next = records.next();
-                    if (next == null || !included.test(records.id())) {
+                    if (next == null || included.endsAt(records.id())) {
                         if (complete) {
                             known.markScanned(collection, key);
                         }
@@ -81,7 +82,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
                     }
                     bytes += next.length;
                 }
-                after = records.id().number();
+                after = records.id();
             }
             parts.background().pace(began);
         }

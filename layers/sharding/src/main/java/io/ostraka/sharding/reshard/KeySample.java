@@ -8,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.RecordNumbers;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.Indexer;
@@ -91,19 +92,22 @@ final class KeySample {
                 return Totals.ZERO;
             }
             Totals totals = view.totals(collection);
-            try (Rows rows = view.records(collection)) {
+            try (Rows rows = view.records(collection);
+                    RecordNumbers numbers = new RecordNumbers(view, collection)) {
                 if (totals.owned() <= count) {
                     for (boolean valid = rows.first(); valid; valid = rows.next()) {
                         var _ = offer(collection, rows, consumer);
                     }
-                } else if (rows.last()) {
-                    long last = RecordStore.recordId(rows.key()).number();
+                } else {
+                    long last = Math.max(1, numbers.last());
                     RecordStore store = new RecordStore(collection.ident());
                     // The first record after a gap is hit more often than others, so it must not count twice.
                     Set<RecordId> seen = new HashSet<>();
                     for (int seeks = 0, taken = 0; seeks < SEEKS_PER_SAMPLE * count && taken < count; seeks++) {
-                        if (rows.seek(store.key(RecordId.of(1 + Math.floorMod(random.random(), last))))
-                                && seen.add(RecordStore.recordId(rows.key()))
+                        Optional<RecordId> id = numbers.from(1 + Math.floorMod(random.random(), last));
+                        if (id.isPresent()
+                                && seen.add(id.get())
+                                && rows.seek(store.key(id.get()))
                                 && offer(collection, rows, consumer)) {
                             taken++;
                         }

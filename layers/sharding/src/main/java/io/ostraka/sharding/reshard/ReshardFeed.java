@@ -24,7 +24,6 @@ import io.ostraka.storage.RecordStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 
@@ -91,18 +90,20 @@ final class ReshardFeed extends CopyFeed {
     @Override
     protected boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
         boolean ownsAll = view.hasNoOrphans(collection);
-        Predicate<RecordId> included = donor.cloneLimit().included(view, collection);
+        var included = donor.cloneLimit().included(view, collection);
         try (RecordScan records = new RecordScan(
                 view.store(),
                 new RecordStore(collection.ident()),
-                after.map(position -> RecordId.of(position).number()).orElse(0L))) {
+                after.map(RecordId::of).orElse(RecordId.START))) {
             for (int scanned = 0; scanned < parts.limits().rowsScanned(); scanned++) {
                 byte[] next = records.next();
-                if (next == null || !included.test(records.id())) {
+                if (next == null || included.endsAt(records.id())) {
                     return true;
                 }
                 Optional<RawDocument> selected = Optional.of(RawDocument.of(next))
-                        .filter(document -> (ownsAll || View.owns(collection, document)) && isForRecipient(document));
+                        .filter(document -> included.test(records.id())
+                                && (ownsAll || View.owns(collection, document))
+                                && isForRecipient(document));
                 if (!batch.add(records.id().toByteArray(), selected)) {
                     break;
                 }

@@ -10,7 +10,6 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.FirstKeys;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import java.util.Arrays;
@@ -35,6 +34,7 @@ public final class KeyIndex {
         return collection.indexes().stream()
                 .filter(index -> orders(index, key))
                 .min(Comparator.comparing((IndexEntry index) -> index.multikey() != 0)
+                        .thenComparing(index -> !index.isImplicit())
                         .thenComparingInt(index ->
                                 index.definition().keyPattern().toBson().size()))
                 .map(index -> new KeyIndex(collection, index));
@@ -69,7 +69,7 @@ public final class KeyIndex {
      * @return whether the range's upper end was reached
      */
     public boolean walk(View view, KeyRange range, Optional<byte[]> after, Visitor visitor) {
-        IndexStore store = new IndexStore(index.ident());
+        IndexStore store = index.store();
         byte[] from = after.orElseGet(() -> store.from(range.min()));
         byte[] to = store.from(range.max());
         FirstKeys firsts = new FirstKeys(collection, index);
@@ -103,26 +103,26 @@ public final class KeyIndex {
 
     /** Returns a position after all entries with this {@link #prefix}. */
     byte[] after(byte[] prefix) {
-        return new IndexStore(index.ident()).from(KeyString.after(prefix));
+        return index.store().from(KeyString.after(prefix));
     }
 
     /** Whether all documents of a range have the same shard key. Reads at most two entries. */
     boolean hasOneKey(View view, KeyRange range, ShardKey key) {
-        IndexStore store = new IndexStore(index.ident());
-        try (Rows rows = view.store().rows(Family.INDEX, store.from(range.min()), store.from(range.max()))) {
+        IndexStore store = index.store();
+        try (Rows rows = view.store().rows(store.family(), store.from(range.min()), store.from(range.max()))) {
             return rows.first() && !rows.seek(after(prefix(rows.key(), key)));
         }
     }
 
     /** Estimates the fraction of the documents that are in a range, from the sizes of the index's blocks. */
     double estimatedShare(Engine engine, KeyRange range) {
-        IndexStore store = new IndexStore(index.ident());
-        long part = engine.estimatedBytes(Family.INDEX, store.from(range.min()), store.from(range.max()));
-        return (double) part / Math.max(1, engine.estimatedBytes(Family.INDEX, store.start(), store.end()));
+        IndexStore store = index.store();
+        long part = engine.estimatedBytes(store.family(), store.from(range.min()), store.from(range.max()));
+        return (double) part / Math.max(1, engine.estimatedBytes(store.family(), store.start(), store.end()));
     }
 
     int ident() {
-        return index.ident();
+        return index.store().ident();
     }
 
     /** The document an entry points to. */

@@ -159,6 +159,11 @@ public final class PlacementRefresher {
             }
             KnownPlacement placement = KnownPlacement.of(namespace, reply, before);
             swap(placement, operation);
+            placement
+                    .table()
+                    .filter(this::isNewGeneration)
+                    .ifPresent(table -> writer(operation)
+                            .adoptLayout(namespace, table.head().uuid(), table.key(), operation));
             writer(operation).run(MOVES, List.of(namespace), operation, evaluation -> {
                 release.ifPresent(Runnable::run);
                 evaluation
@@ -173,6 +178,16 @@ public final class PlacementRefresher {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** No migration can be running yet in a generation that this shard has not recorded. */
+    private boolean isNewGeneration(RoutingTable table) {
+        return views.catalog()
+                .find(table.namespace())
+                .flatMap(CollectionEntry::ownership)
+                .filter(known ->
+                        known.version().generation().equals(table.head().generation()))
+                .isEmpty();
     }
 
     private void acquire(ReentrantLock lock, Namespace namespace, Operation operation) {

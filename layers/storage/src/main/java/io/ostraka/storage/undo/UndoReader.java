@@ -1,5 +1,6 @@
 package io.ostraka.storage.undo;
 
+import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.Layer;
@@ -122,7 +123,7 @@ public final class UndoReader {
 
             @Override
             public boolean hides(Family family, byte[] key) {
-                return family != Family.META && Keys.getLong(key, key.length - Long.BYTES) > lastRecordOf(key);
+                return family != Family.META && RecordId.numberAtEnd(key) > lastRecordOf(key);
             }
 
             @Override

@@ -10,7 +10,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.storage.Engine;
@@ -71,17 +70,15 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
         operation.checkAlive();
         RecordStore records = new RecordStore(collection.ident());
         long size = engine.estimatedBytes(Family.RECORDS, records.start(), records.end());
-        for (IndexEntry index : collection.indexes()) {
-            IndexStore entries = new IndexStore(index.ident());
+        for (IndexStore entries : collection.indexStores()) {
             size += engine.estimatedBytes(Family.INDEX, entries.start(), entries.end());
         }
         if (size >> 20 < targetMegabytes) {
             return 0;
         }
         long freed = compact(engine, Family.RECORDS, records.start(), records.end(), operation);
-        for (IndexEntry index : collection.indexes()) {
+        for (IndexStore entries : collection.indexStores()) {
             operation.checkAlive();
-            IndexStore entries = new IndexStore(index.ident());
             freed += compact(engine, Family.INDEX, entries.start(), entries.end(), operation);
         }
         return freed;

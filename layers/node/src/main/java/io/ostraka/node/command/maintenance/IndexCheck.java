@@ -49,17 +49,14 @@ final class IndexCheck {
         boolean unique = index.isUnique() && (!index.definition().isId() || Lookup.isUnique(collection));
         byte[] previousKey = null;
         RecordId previous = null;
-        try (Rows rows = new IndexStore(index.ident()).sequentialRows(view.store())) {
+        try (Rows rows = index.store().sequentialRows(view.store())) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 byte[] entry = rows.key();
                 // Progress assumes one entry for each document.
                 worker.read(entry.length, entries < documents);
                 entries++;
                 RecordId id = IndexStore.recordId(entry);
-                int range = ranges.find(id);
-                if (range >= 0) {
-                    hashes[range] += hash(entry);
-                }
+                hashes[ranges.find(id)] += hash(entry);
                 if (!unique) {
                     continue;
                 }
@@ -68,7 +65,7 @@ final class IndexCheck {
                     if (!isOwned(id)) {
                         continue;
                     }
-                    reportDuplicate(previous, id, new KeyString(key, rows.value()));
+                    reportDuplicate(previous, id, new KeyString(key, index.typeBits(rows)));
                 }
                 previousKey = key;
                 previous = id;

@@ -13,9 +13,9 @@ import io.ostraka.node.write.Indexer;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.index.Multikey;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,6 +36,7 @@ final class RecordCheck {
 
     DocumentSum all = DocumentSum.NONE;
     DocumentSum unowned = DocumentSum.NONE;
+    long idHashes;
     long malformed;
     long missing;
 
@@ -60,6 +61,7 @@ final class RecordCheck {
                 if (scope.ranges().find(id) != range) {
                     return;
                 }
+                idHashes += IndexCheck.hash(id.toByteArray());
                 byte[] bytes = rows.value();
                 worker.read(bytes.length, true);
                 if (isWellFormed(id, bytes)) {
@@ -96,10 +98,13 @@ final class RecordCheck {
             IndexEntry index = scope.indexes().get(i);
             IndexKeys.Keys keys = scope.indexer().compiled(index).of(document);
             for (KeyString key : keys.keys()) {
-                byte[] entry = new IndexStore(index.ident()).key(key.bytes(), id);
+                byte[] entry = index.store().key(key.bytes(), id);
                 hashes[i] += IndexCheck.hash(entry);
                 keyCounts[i]++;
-                if (suspects.get(i) && scope.view().store().get(Family.INDEX, entry) == null) {
+                if (suspects.get(i)
+                        && (index.isImplicit()
+                                ? !Arrays.equals(key.bytes(), id.orderKey())
+                                : scope.view().store().get(Family.INDEX, entry) == null)) {
                     missing++;
                     findings.report(index, "record " + id + " has no entry in the index " + index.name());
                 }

@@ -2,36 +2,44 @@ package io.ostraka.node.command.maintenance;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.view.RecordNumbers;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
-/** Divides a collection's record numbers into equal ranges, which are scanned and compared separately. */
+/** Divides a collection's records into ranges of similar size, which are scanned and compared separately. */
 @NullMarked
-record RecordRanges(long first, long width, int count) {
+record RecordRanges(List<RecordId> starts) {
     private static final int MAX_COUNT = 1_024;
     private static final int MIN_WIDTH = 4_096;
 
+    /** Evenly spaced numbers are a sample of the keys in either layout. */
     static RecordRanges of(View view, ReadableCollection collection) {
-        try (Rows rows = view.records(collection)) {
-            if (!rows.first()) {
-                return new RecordRanges(0, MIN_WIDTH, 0);
+        Set<RecordId> starts = new TreeSet<>(Set.of(RecordId.START));
+        try (RecordNumbers numbers = new RecordNumbers(view, collection)) {
+            long first = numbers.first();
+            long last = numbers.last();
+            long width = Math.max(MIN_WIDTH, (last - first) / MAX_COUNT + 1);
+            for (long number = first + width; number <= last; number += width) {
+                numbers.from(number).ifPresent(starts::add);
             }
-            long first = RecordStore.recordId(rows.key()).number();
-            long span = rows.last() ? RecordStore.recordId(rows.key()).number() - first : 0;
-            long width = Math.max(MIN_WIDTH, span / MAX_COUNT + 1);
-            return new RecordRanges(first, width, (int) (span / width + 1));
         }
+        return new RecordRanges(List.copyOf(starts));
+    }
+
+    int count() {
+        return starts.size();
     }
 
     RecordId start(int range) {
-        return RecordId.of(first + range * width);
+        return starts.get(range);
     }
 
-    /** Returns the range of a record, or -1 if it is in none. */
     int find(RecordId id) {
-        long range = Math.floorDiv(id.number() - first, width);
-        return range >= 0 && range < count ? (int) range : -1;
+        int found = Collections.binarySearch(starts, id);
+        return found >= 0 ? found : -found - 2;
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.node.command.maintenance;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
@@ -8,6 +9,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.index.BulkLimits;
+import io.ostraka.node.view.RecordNumbers;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Indexer;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +41,7 @@ public final class Validation {
     private final Map<String, Long> keysPerIndex = new HashMap<>();
     private Consumer<RawDocument> inspection = _ -> {};
     private BackgroundScheduler background;
+    private long locatorHashes;
     private long malformed;
     private long records;
     private long missing;
@@ -111,6 +115,13 @@ public final class Validation {
         for (int i = 0; i < indexes.size(); i++) {
             collectIndexFindings(indexes.get(i), i);
         }
+        if (hasCurrentLocators()
+                && locatorHashes
+                        != recordChecks.stream()
+                                .mapToLong(check -> check.idHashes)
+                                .sum()) {
+            findings.report("The map of record numbers, which $sample reads, does not match the records");
+        }
         Totals found = new Totals(
                 recordChecks.stream().map(check -> check.all).reduce(DocumentSum.NONE, DocumentSum::plus),
                 recordChecks.stream().map(check -> check.unowned).reduce(DocumentSum.NONE, DocumentSum::plus));
@@ -128,6 +139,9 @@ public final class Validation {
             indexChecks.add(check);
             scans.add(worker -> check.run(worker, documents));
         }
+        if (hasCurrentLocators()) {
+            scans.add(this::scanLocators);
+        }
         for (int range = 0; range < scope.ranges().count(); range++) {
             RecordCheck check = new RecordCheck(scope, range, new BitSet());
             recordChecks.add(check);
@@ -139,6 +153,19 @@ public final class Validation {
                         "Validate: scanning documents and index entries",
                         documents * (1 + indexChecks.size()))
                 .run(scans, BulkLimits.threads(documents));
+    }
+
+    private boolean hasCurrentLocators() {
+        return collection.order().isPresent() && !view.store().isLayered(collection.ident());
+    }
+
+    private void scanLocators(ScanWorkers.Worker worker) {
+        try (RecordNumbers numbers = new RecordNumbers(view, collection)) {
+            for (Optional<RecordId> id = numbers.from(0); id.isPresent(); id = numbers.next()) {
+                worker.read(id.get().toByteArray().length, false);
+                locatorHashes += IndexCheck.hash(id.get().toByteArray());
+            }
+        }
     }
 
     private void findMissingEntries(RecordCheck.Scope scope) {

@@ -69,6 +69,9 @@ public final class CollectionStats {
                 .flatMap(ReadableCollection::capped)
                 .ifPresent(bounds -> row.put("max", Values.integer(bounds.documents()))
                         .put("maxSize", Values.integer(bounds.bytes() / scale)));
+        collection
+                .flatMap(ReadableCollection::order)
+                .ifPresent(order -> row.put("recordOrder", order.key().pattern()));
         List<IndexEntry> indexes = collection.map(ReadableCollection::indexes).orElse(List.of());
         row.put("nindexes", indexes.size()).openArray("indexBuilds");
         int building = 0;
@@ -93,12 +96,14 @@ public final class CollectionStats {
 
     long storageBytes(ReadableCollection collection) {
         RecordStore store = new RecordStore(collection.ident());
-        return engine.estimatedBytes(Family.RECORDS, store.start(), store.end());
+        long locators =
+                collection.order().isEmpty() ? 0 : engine.estimatedBytes(Family.INDEX, store.start(), store.end());
+        return locators + engine.estimatedBytes(Family.RECORDS, store.start(), store.end());
     }
 
     long indexBytes(IndexEntry index) {
         IndexStore store = new IndexStore(index.ident());
-        return engine.estimatedBytes(Family.INDEX, store.start(), store.end());
+        return index.isImplicit() ? 0 : engine.estimatedBytes(Family.INDEX, store.start(), store.end());
     }
 
     /**

@@ -22,6 +22,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.LayoutOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
@@ -53,7 +54,8 @@ import org.bson.BsonType;
  * {@code shardCollection}: spreads a collection over the shards by a key.
  *
  * <pre>{ shardCollection: "db.coll", key: {field: 1 | "hashed" ...}, unique: false?, numInitialChunks: n?,
- *   presplitHashedZones: false?, timeseries: {…}?, collation: {locale: "simple"}?, implicitlyCreateIndex: true?, enforceUniquenessCheck: true? }
+ *   presplitHashedZones: false?, layout: "shardKey" | "insertion"?,
+ *   timeseries: {…}?, collation: {locale: "simple"}?, implicitlyCreateIndex: true?, enforceUniquenessCheck: true? }
  * →  { collectionsharded: "db.coll" }</pre>
  *
  * Makes the database, the collection and the index where they are missing and the collection is empty. A collection
@@ -75,14 +77,24 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             Optional<BsonDocument> timeseries,
             Optional<GlobalOption> conversion,
             boolean disablesConversion,
-            Optional<ColocationOption> colocation) {
+            Optional<ColocationOption> colocation,
+            LayoutOption layout) {
         Request(
                 Namespace namespace,
                 ShardKey key,
                 long numInitialChunks,
                 Set<ShardingOption> options,
                 Optional<BsonDocument> timeseries) {
-            this(namespace, key, numInitialChunks, options, timeseries, Optional.empty(), false, Optional.empty());
+            this(
+                    namespace,
+                    key,
+                    numInitialChunks,
+                    options,
+                    timeseries,
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    LayoutOption.DEFAULT);
         }
 
         boolean has(ShardingOption option) {
@@ -181,13 +193,15 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 fields.document("timeseries").map(RawDocument::toBson),
                 conversion,
                 conversion.isEmpty() && fields.value(GlobalOption.CONVERSION).isPresent(),
-                ColocationOption.parse(fields));
+                ColocationOption.parse(fields),
+                LayoutOption.parse(fields));
     }
 
     @Override
     public RawDocument run(Request request, Operation operation) {
         var _ = request.conversion.map(option -> option.eligibleShards(services.catalog()));
         var _ = group(request);
+        var _ = request.layout.restrict(request.key, request.namespace, request.timeseries.isPresent(), false);
         RawDocument reply = shard(request, operation);
         if (request.conversion.isPresent()) {
             CollectionRow sharded = services.lookup().sharded(request.namespace, operation);
@@ -220,8 +234,10 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     /** A new member of a colocation group places values as its leader does, so that their joins stay on one shard. */
     private ShardKey storedKey(Request request, ShardId owner, Operation operation) {
-        ShardKey key = HashSelection.inPlace(
-                services.shards(), services.store().formatVersion(), request.namespace, request.key, owner, operation);
+        int format = services.store().formatVersion();
+        ShardKey key = request.layout.applyTo(
+                HashSelection.inPlace(services.shards(), format, request.namespace, request.key, owner, operation),
+                format);
         return group(request)
                         .filter(group -> !group.leader().key().placesByBytes())
                         .isPresent()
@@ -290,7 +306,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 services.ids().objectId(),
                 services.store().tick(),
                 services.clock().wallMillis(),
-                request.conversion));
+                request.conversion,
+                request.layout));
         services.catalog()
                 .log(
                         "shardCollection.start",
@@ -357,6 +374,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                     "Collection '%s' is already sharded, with key %s%s",
                     request.namespace, existing.get().key(), existing.get().unique() ? " unique" : "");
         }
+        if (!request.layout.isSatisfiedBy(existing.get().key())) {
+            throw ALREADY_INITIALIZED.because(
+                    "Collection '%s' is already sharded, with another layout. Change it with reshardCollection.",
+                    request.namespace);
+        }
         return Optional.of(
                 RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString()))));
     }
@@ -406,7 +428,12 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         request.namespace,
                         row.uuid(),
                         new CollectionRow.Form(
-                                key, request.has(ShardingOption.UNIQUE), false, converted, request.conversion),
+                                request.layout.restrict(
+                                        key, request.namespace, row.isTimeSeries(), !empty.orElse(false)),
+                                request.has(ShardingOption.UNIQUE),
+                                false,
+                                converted,
+                                request.conversion),
                         new Generation(
                                 services.ids().objectId(), services.store().tick()),
                         owner);

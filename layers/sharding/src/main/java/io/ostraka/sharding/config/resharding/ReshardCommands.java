@@ -16,6 +16,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.GlobalOption;
+import io.ostraka.sharding.catalog.LayoutOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.catalog.RetainedLayout;
@@ -55,6 +56,7 @@ public final class ReshardCommands {
             ReshardChunks.Wanted wanted,
             boolean simpleCollation,
             boolean force,
+            LayoutOption recordLayout,
             OptionalLong reversibleSeconds,
             Optional<ReshardEstimate.Rates> dryRun,
             Optional<GlobalOption> globalUniqueIndexes,
@@ -121,6 +123,7 @@ public final class ReshardCommands {
                 ReshardChunks.Wanted.of(fields, key),
                 collation.isPresent(),
                 fields.bool("forceRedistribution", false),
+                LayoutOption.parse(fields),
                 ReversibleResharding.parse(fields),
                 ReshardEstimate.Rates.parse(fields),
                 GlobalOption.ofCommand(fields),
@@ -135,6 +138,7 @@ public final class ReshardCommands {
                 "collation",
                 "zones",
                 "shardDistribution",
+                LayoutOption.FIELD,
                 "reversible",
                 "reversibleForSeconds",
                 "forceRedistribution",
@@ -156,7 +160,7 @@ public final class ReshardCommands {
         }
         boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
         var _ = request.globalUniqueIndexes().map(option -> option.eligibleShards(services.catalog()));
-        if (sameKey && !request.force()) {
+        if (sameKey && !request.force() && request.recordLayout().isSatisfiedBy(row.key())) {
             if (request.dryRun().isEmpty() && request.globalUniqueIndexes().isPresent()) {
                 var _ = uniqueIndexes.convert(
                         row, row.key(), request.globalUniqueIndexes().get(), operation);
@@ -166,13 +170,13 @@ public final class ReshardCommands {
                     .orElseGet(BsonDocument::new);
         }
         // The present key may have defaults, which another one does not take over.
-        ReshardChunks.Wanted wanted = request.wanted()
-                .by(
-                        sameKey
-                                ? row.key()
-                                : HashSelection.forCopy(
-                                        services.store().formatVersion(),
-                                        request.wanted().key()));
+        int format = services.store().formatVersion();
+        ShardKey key = sameKey
+                ? row.key()
+                : HashSelection.forCopy(format, request.wanted().key());
+        LayoutOption option = request.recordLayout();
+        ReshardChunks.Wanted wanted =
+                request.wanted().by(option.restrict(option.applyTo(key, format), namespace, row.isTimeSeries(), false));
         ReshardingOperations.Layout layout = layout(row, wanted, request.simpleCollation(), operation);
         Optional<GlobalOption> setting = request.globalUniqueIndexes().or(row::globalUniqueIndexes);
         Function<CollectionRow, ReshardPlan> planner = current -> {

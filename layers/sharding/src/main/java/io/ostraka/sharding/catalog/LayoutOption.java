@@ -1,0 +1,60 @@
+package io.ostraka.sharding.catalog;
+
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import org.jspecify.annotations.NullMarked;
+
+/** The option {@code layout} of {@code shardCollection} and {@code reshardCollection}. */
+@NullMarked
+public enum LayoutOption {
+    /** Shard key order where it is possible. */
+    DEFAULT,
+    SHARD_KEY,
+    INSERTION;
+
+    public static final String FIELD = "layout";
+
+    public static LayoutOption parse(Fields fields) {
+        if (!fields.has(FIELD)) {
+            return DEFAULT;
+        }
+        String name = fields.requiredString(FIELD);
+        return switch (name) {
+            case "shardKey" -> SHARD_KEY;
+            case "insertion" -> INSERTION;
+            default ->
+                throw ErrorCode.BAD_VALUE.because("Invalid layout '%s'. Expected 'shardKey' or 'insertion'.", name);
+        };
+    }
+
+    /** Returns a key with this layout. */
+    public ShardKey applyTo(ShardKey key, int format) {
+        boolean allowed = DataFormat.ORDERED_RECORDS.isAllowedIn(format);
+        if (this == SHARD_KEY && !allowed) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "The layout 'shardKey' needs data format 7. Finish the upgrade with setFeatureCompatibilityVersion.");
+        }
+        return key.withLayoutFields(allowed && this != INSERTION ? key.size() : 0);
+    }
+
+    /** Returns the key with insertion order if its collection can have no other. Throws if another was requested. */
+    public ShardKey restrict(ShardKey key, Namespace namespace, boolean timeSeries, boolean hasDocuments) {
+        if (this == SHARD_KEY && timeSeries) {
+            throw ErrorCode.INVALID_OPTIONS.because("Time series '%s' cannot have the layout 'shardKey'", namespace);
+        }
+        if (this == SHARD_KEY && hasDocuments) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "The layout 'shardKey' requires an empty collection, but '%s' has documents. Shard it without the option, then run reshardCollection with it.",
+                    namespace);
+        }
+        return timeSeries || hasDocuments ? key.withLayoutFields(0) : key;
+    }
+
+    /** Whether a collection with this key already has the requested layout. */
+    public boolean isSatisfiedBy(ShardKey key) {
+        return this == DEFAULT || key.layoutFields() == (this == SHARD_KEY ? key.size() : 0);
+    }
+}
