@@ -295,7 +295,7 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(mover.commands());
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
-        all.add(SplitCommand.sizes(member.views()));
+        all.add(SplitCommand.sizes(member.views(), member.engine()));
         all.add(DataSizesCommand.of(
                 member.views(), () -> member.diskMonitor().status().spareBytes(), member.fsyncLock()::isLocked));
         all.add(HasRunCommand.of(member.sessions()));

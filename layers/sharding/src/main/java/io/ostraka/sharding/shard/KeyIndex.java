@@ -73,7 +73,7 @@ public final class KeyIndex {
         byte[] from = after.orElseGet(() -> store.from(range.min()));
         byte[] to = store.from(range.max());
         FirstKeys firsts = new FirstKeys(collection, index);
-        try (Rows rows = view.entries(index)) {
+        try (Rows rows = index.isImplicit() ? store.sequentialRows(view.store()) : view.entries(index)) {
             boolean on = rows.seek(from);
             if (on && after.isPresent() && Arrays.equals(rows.key(), from)) {
                 on = rows.next();
@@ -119,6 +119,10 @@ public final class KeyIndex {
         IndexStore store = index.store();
         long part = engine.estimatedBytes(store.family(), store.from(range.min()), store.from(range.max()));
         return (double) part / Math.max(1, engine.estimatedBytes(store.family(), store.start(), store.end()));
+    }
+
+    public boolean isImplicit() {
+        return index.isImplicit();
     }
 
     int ident() {

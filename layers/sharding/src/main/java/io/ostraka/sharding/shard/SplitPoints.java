@@ -10,6 +10,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.balancer.SplitPointFinder;
 import io.ostraka.sharding.catalog.ChunkSplits;
+import io.ostraka.storage.Engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,9 @@ record SplitPoints(
     private static final int MAX_POINTS = ChunkSplits.MAX_POINTS - 1;
 
     private static final long MAX_HEAP_BYTES = 2 << 20;
+
+    /** Counting the entries of an implicit index reads the documents, so a larger collection is sized from its table files. */
+    private static final long MAX_COUNTED_BYTES = 256 << 20;
 
     /**
      * Points that leave about so many bytes between them. Equal keys are never parted.
@@ -76,8 +80,9 @@ record SplitPoints(
         return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull());
     }
 
-    /** Estimates the bytes in each range from its index entries and the mean document size. */
-    static long[] sizes(View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
+    /** Estimates the bytes in each range from its index entries and the mean document size. Only an empty range has 0. */
+    static long[] sizes(
+            Engine engine, View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
         long[] bytes = new long[ranges.size()];
         Optional<KeyIndex> index = KeyIndex.of(entry, key);
         var totals = view.totals(entry);
@@ -85,13 +90,17 @@ record SplitPoints(
             return bytes;
         }
         long mean = Math.max(1, totals.bytes() / totals.documents());
+        boolean counts = !index.get().isImplicit() || totals.bytes() <= MAX_COUNTED_BYTES;
         for (int i = 0; i < bytes.length; i++) {
             int position = i;
             boolean unused = index.get().walk(view, ranges.get(i), Optional.empty(), (_, _) -> {
                 operation.checkAlive();
                 bytes[position] += mean;
-                return true;
+                return counts;
             });
+            if (!counts && bytes[i] > 0) {
+                bytes[i] += (long) (index.get().estimatedShare(engine, ranges.get(i)) * totals.bytes());
+            }
         }
         return bytes;
     }

@@ -2,6 +2,7 @@ package io.ostraka.acceptance.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
@@ -84,8 +85,8 @@ final class ChunkChanges {
         BsonDocument unused = client.once(
                 "admin",
                 json(
-                        "{reshardCollection: '%s', key: %s, numInitialChunks: %d}",
-                        namespace, key, 1 + random.nextInt(3)));
+                        "{reshardCollection: '%s', key: %s, numInitialChunks: %d, layout: '%s'}",
+                        namespace, key, 1 + random.nextInt(3), Layouts.draw(random)));
         reshardings++;
     }
 

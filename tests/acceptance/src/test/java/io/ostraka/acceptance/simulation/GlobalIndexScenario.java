@@ -2,6 +2,7 @@ package io.ostraka.acceptance.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
@@ -33,7 +34,9 @@ final class GlobalIndexScenario {
 
     void run() {
         Client client = world.client();
-        var _ = client.untilKnown("admin", command("{shardCollection: 'd.#', key: {k: 'hashed'}}"));
+        var _ = client.untilKnown(
+                "admin",
+                command("{shardCollection: 'd.#', key: {k: 'hashed'}, layout: '" + Layouts.draw(random) + "'}"));
         for (int value = 0; value < VALUES; value++) {
             assertThat(insert(client, value)).doesNotContainKey("writeErrors");
         }

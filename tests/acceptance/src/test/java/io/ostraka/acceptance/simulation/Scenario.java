@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.simulation;
 
+import io.ostraka.acceptance.support.Layouts;
 import java.util.List;
 import java.util.Random;
 import org.bson.BsonDocument;
@@ -36,8 +37,8 @@ final class Scenario {
         Client client = world.client();
         BsonDocument unused = client.untilKnown(
                 "admin",
-                BsonDocument.parse(
-                        "{shardCollection: '" + namespace + "', key: " + KEYS.get(random.nextInt(KEYS.size())) + "}"));
+                BsonDocument.parse("{shardCollection: '" + namespace + "', key: "
+                        + KEYS.get(random.nextInt(KEYS.size())) + ", layout: '" + Layouts.draw(random) + "'}"));
         documents.insertFirst(client);
         List<Runnable> askedAgain = documents.incrementEarly();
         if (random.nextInt(SELDOM) == 0) {

@@ -7,6 +7,7 @@ import io.ostraka.acceptance.histories.Attempt;
 import io.ostraka.acceptance.histories.ListHistory;
 import io.ostraka.acceptance.histories.ListHistory.Op;
 import io.ostraka.acceptance.histories.StreamPrefix;
+import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class TransactionScenario {
     /** Returns the number of committed transactions. */
     int run() {
         Client client = world.client();
-        admin(client, format("{shardCollection: '%s', key: {k: 1}}", namespace));
+        admin(client, format("{shardCollection: '%s', key: {k: 1}, layout: '%s'}", namespace, Layouts.draw(random)));
         for (int shard = 0; shard < 3; shard++) {
             admin(
                     client,

@@ -10,6 +10,7 @@ import com.mongodb.client.model.Collation;
 import com.mongodb.client.model.CollationStrength;
 import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -83,7 +84,7 @@ class DifferentialTest {
                         client.getDatabase("indexed"),
                         shared.client().getDatabase("differential"));
                 all.forEach(MongoDatabase::drop);
-                shard(shared.client(), all.get(2));
+                shard(shared.client(), all.get(2), Layouts.ALL.get(Math.floorMod(seed, 2)));
                 for (String index : INDEXES) {
                     all.get(1).getCollection(AnyCommand.COLLECTION).createIndex(Document.parse(index));
                 }
@@ -100,9 +101,10 @@ class DifferentialTest {
         }
     }
 
-    private static void shard(MongoClient client, MongoDatabase database) {
+    private static void shard(MongoClient client, MongoDatabase database, String layout) {
         client.getDatabase("admin")
                 .runCommand(new Document("shardCollection", database.getName() + "." + AnyCommand.COLLECTION)
+                        .append("layout", layout)
                         .append("key", new Document("_id", "hashed")));
     }
 

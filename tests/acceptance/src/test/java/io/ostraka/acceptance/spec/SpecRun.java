@@ -27,6 +27,7 @@ final class SpecRun {
     private final MongoClient client;
     private final boolean sharded;
     private final MongoDatabase database;
+    private final BsonDocument shardingOptions = new BsonDocument();
 
     /** @param sharded whether collections are spread over shards by a hash of {@code _id} */
     SpecRun(SpecPage page, MongoClient client, boolean sharded) {
@@ -34,6 +35,11 @@ final class SpecRun {
         this.client = client;
         this.sharded = sharded;
         database = client.getDatabase("spec_" + page.name().replaceAll("[^A-Za-z0-9]", "_"));
+    }
+
+    SpecRun withLayout(String layout) {
+        shardingOptions.put("layout", new BsonString(layout));
+        return this;
     }
 
     void run() {
@@ -87,6 +93,7 @@ final class SpecRun {
             String namespace = database.getName() + "." + given.collection();
             BsonDocument command = new BsonDocument("shardCollection", new BsonString(namespace))
                     .append("key", new BsonDocument("_id", new BsonString("hashed")));
+            command.putAll(shardingOptions);
             client.getDatabase("admin").runCommand(command);
         } else {
             database.createCollection(given.collection());

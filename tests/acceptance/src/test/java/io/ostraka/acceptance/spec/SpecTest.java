@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -101,6 +102,18 @@ class SpecTest {
                 .filter(page -> page.shapes() != SpecPage.Shapes.NODE)
                 .map(page ->
                         DynamicTest.dynamicTest(page.name(), () -> new SpecRun(page, shared.client(), true).run()));
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> onThreeShardsInInsertionOrder(SharedCluster shared) {
+        return SpecPage.all().stream()
+                .filter(page -> page.shapes() != SpecPage.Shapes.NODE)
+                .map(page -> DynamicTest.dynamicTest(
+                        page.name(),
+                        () -> new SpecRun(page, shared.client(), true)
+                                .withLayout("insertion")
+                                .run()));
     }
 
     @Test
