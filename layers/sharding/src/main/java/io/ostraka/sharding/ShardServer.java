@@ -297,7 +297,10 @@ public final class ShardServer implements AutoCloseable {
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views(), member.engine()));
         all.add(DataSizesCommand.of(
-                member.views(), () -> member.diskMonitor().status().spareBytes(), member.fsyncLock()::isLocked));
+                member.views(),
+                () -> member.diskMonitor().status().spareBytes(),
+                member.fsyncLock()::isLocked,
+                () -> mover.capacity(member.parameters().maxConcurrentMigrations())));
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
                         member.views(),

@@ -32,11 +32,12 @@ export function problemCard(problem) {
   );
 }
 
-function progress({ unit, done, total, secondsLeft }) {
+function progress({ unit, done, total, bytesPerSecond, secondsLeft }) {
   const amount =
     unit === "bytes" ? `${bytes(done)} of about ${bytes(total)}` : `${number(done)} of ${count(total, "chunk")}`;
   if (total > 0 && done >= total) return amount;
-  return `${amount} · ${secondsLeft === undefined ? "time left unknown" : `about ${duration(Math.max(1, secondsLeft))} left`}`;
+  const rate = bytesPerSecond === undefined ? "" : ` · ${bytes(bytesPerSecond)}/s`;
+  return `${amount}${rate} · ${secondsLeft === undefined ? "time left unknown" : `about ${duration(Math.max(1, secondsLeft))} left`}`;
 }
 
 export function movementsCard(movements) {

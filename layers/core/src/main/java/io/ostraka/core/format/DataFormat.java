@@ -47,6 +47,8 @@ public enum DataFormat {
     ORPHAN_PURGE(7),
     /** A collection can store its records in the order of its shard key, or of {@code _id} if it is clustered. */
     ORDERED_RECORDS(7),
+    /** The balancer can give a shard several migrations at once. */
+    CONCURRENT_MIGRATIONS(7),
     /** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */

@@ -13,6 +13,14 @@ public final class MemberParameters {
     /** What a sort or a group holds at the least, so that one document fits. */
     private static final long BYTES_MIN = 16L << 20;
 
+    /** A migration keeps about one core busy on each side. */
+    private static final int DEFAULT_MIGRATIONS = Math.clamp(
+            Math.min(
+                    Runtime.getRuntime().availableProcessors() / 2,
+                    Runtime.getRuntime().maxMemory() / (256 << 20)),
+            1,
+            4);
+
     private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
     private volatile boolean diskUse = true;
@@ -21,6 +29,12 @@ public final class MemberParameters {
     private volatile long orphanDelayMillis;
     private volatile long rangeDeleterDelayMillis;
     private volatile int rangeDeleterBatchSize;
+    private volatile int maxConcurrentMigrations = DEFAULT_MIGRATIONS;
+
+    /** The most ranges that the balancer moves to this shard, or away from it, at once. */
+    public int maxConcurrentMigrations() {
+        return maxConcurrentMigrations;
+    }
 
     /** How long orphaned documents stay after a migration. */
     public long orphanDelayMillis() {
@@ -84,6 +98,12 @@ public final class MemberParameters {
                         millis -> rangeDeleterDelayMillis = millis),
                 Parameter.number(
                         "rangeDeleterBatchSize", 0, 0, Integer.MAX_VALUE, size -> rangeDeleterBatchSize = (int) size),
+                Parameter.number(
+                        "maxConcurrentMigrations",
+                        DEFAULT_MIGRATIONS,
+                        1,
+                        8,
+                        count -> maxConcurrentMigrations = (int) count),
                 Parameter.withoutEffect("syncdelay", 60, 0, 3_600),
                 Parameter.withoutEffect("maxIndexBuildMemoryUsageMegabytes", 200, 50, Integer.MAX_VALUE),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),

@@ -134,10 +134,6 @@ final class DataMovements {
                 .append("detail", text(decision, "detail"));
     }
 
-    static long drainSecondsLeft(long elapsedMillis, long chunksMoved, long chunksLeft) {
-        return Math.max(1, Math.ceilDiv(elapsedMillis * chunksLeft, chunksMoved * 1_000));
-    }
-
     /** Estimates a drain's progress from the migrations in the changelog since it started. */
     static Document drain(ClusterProbe probe, String shard) {
         long now = probe.services.clock().wallMillis();
@@ -180,8 +176,10 @@ final class DataMovements {
         String obstacle = blocked.isEmpty() || blocked.contains("")
                 ? text(status, "obstacle")
                 : "it cannot move " + String.join(", ", blocked);
-        if (obstacle.isEmpty() && moved > 0 && left > 0) {
-            drain.append("secondsLeft", drainSecondsLeft(now - started, moved, left));
+        BsonDocument progress = section(status, "progress");
+        if (obstacle.isEmpty() && progress.containsKey("bytesPerSecond")) {
+            drain.append("bytesPerSecond", number(progress, "bytesPerSecond"))
+                    .append("secondsLeft", number(progress, "estimatedSecondsRemaining"));
         }
         return drain.append(
                 "waitingFor",

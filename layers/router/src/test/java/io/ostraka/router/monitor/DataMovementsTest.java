@@ -20,10 +20,4 @@ class DataMovementsTest {
                         .getLong("secondsLeft"))
                 .isEqualTo(expected);
     }
-
-    @ParameterizedTest
-    @CsvSource({"60000, 6, 4, 40", "900, 9, 1, 1", "-5000, 1, 1, 1"})
-    void aDrainContinuesAtItsMeanRate(long elapsedMillis, long moved, long left, long expected) {
-        assertThat(DataMovements.drainSecondsLeft(elapsedMillis, moved, left)).isEqualTo(expected);
-    }
 }

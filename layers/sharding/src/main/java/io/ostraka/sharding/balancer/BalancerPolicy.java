@@ -109,7 +109,43 @@ public final class BalancerPolicy {
         }
 
         private Stream<ClusterState.Shard> available(Optional<String> zone) {
-            return state.shards().stream().filter(shard -> shard.accepts(zone) && !recipients.contains(shard.id()));
+            List<ClusterState.Shard> accepting =
+                    state.shards().stream().filter(shard -> shard.accepts(zone)).toList();
+            // A range that went to a fuller shard because the emptiest is busy would have to move again.
+            long maxBytes = round.isFirstPass()
+                    ? Long.MAX_VALUE
+                    : collection.chunkBytes()
+                            + accepting.stream()
+                                    .mapToLong(shard -> bytes(zone, shard.id()))
+                                    .min()
+                                    .orElse(0);
+            return accepting.stream()
+                    .filter(shard -> !recipients.contains(shard.id()) && bytes(zone, shard.id()) <= maxBytes);
+        }
+
+        /** Returns by how much a shard's moves in the earlier passes can exceed their estimates. */
+        private long uncertainBytes(ShardId shard) {
+            return round.earlierMoves(shard).stream()
+                    .filter(move -> move.collection().uuid().equals(collection.uuid()))
+                    .mapToLong(move -> Math.max(0, collection.chunkBytes() - move.bytes()))
+                    .sum();
+        }
+
+        /** Returns the bytes that must leave their shards for each zone to be even. */
+        long excessBytes() {
+            long excess = 0;
+            for (Optional<String> zone : collection.groups()) {
+                long total = state.shards().stream()
+                        .mapToLong(shard -> bytes(zone, shard.id()))
+                        .sum();
+                long accepting = state.shards().stream()
+                        .filter(shard -> shard.accepts(zone))
+                        .count();
+                for (ClusterState.Shard shard : state.shards()) {
+                    excess += Math.max(0, bytes(zone, shard.id()) - (shard.accepts(zone) ? total / accepting : 0));
+                }
+            }
+            return excess;
         }
 
         private Comparator<ShardId> emptiestFirst(Optional<String> zone) {
@@ -205,7 +241,8 @@ public final class BalancerPolicy {
                         bytes(zone, from) / of(zone, from).size());
                 Optional<Move> move = emptiest.stream()
                         .takeWhile(to -> bytes(zone, from) - bytes(zone, to) > minGap)
-                        .filter(to -> bytes(zone, from) - bytes(zone, to) - shedBytes.getOrDefault(to, 0L) > minGap)
+                        .filter(to -> bytes(zone, from) - bytes(zone, to) - shedBytes.getOrDefault(to, 0L)
+                                > minGap + uncertainBytes(from) + uncertainBytes(to))
                         .flatMap(to -> pick(zone, from, to).map(chunk -> move(chunk, to, Reason.IMBALANCE)).stream())
                         .findFirst();
                 if (move.isPresent()) {
@@ -253,17 +290,26 @@ public final class BalancerPolicy {
         return plan(state, ClusterLoad.NONE).moves();
     }
 
-    /** Plans a round, in which each shard donates at most one range and receives at most one. */
+    /** Estimates the bytes of a collection that have yet to move for drains, zones and size. */
+    public static long bytesToMove(ClusterState state, ClusterState.Collection collection) {
+        return new Look(new Round(state, ClusterLoad.NONE), collection).excessBytes();
+    }
+
+    /** Plans a round in passes. In each pass, a shard donates at most one range and receives at most one. */
     public static Plan plan(ClusterState state, ClusterLoad load) {
         Round round = new Round(state, load);
-        List<Look> looks = state.collections().stream()
-                .filter(ClusterState.Collection::mayLeave)
-                .map(collection -> new Look(round, collection))
-                .toList();
-        addMoves(round, looks, Reason.DRAINING);
-        addMoves(round, looks, Reason.ZONE);
-        new LoadRule(round).plan();
-        addMoves(round, looks, Reason.IMBALANCE);
+        do {
+            List<Look> looks = round.state.collections().stream()
+                    .filter(ClusterState.Collection::mayLeave)
+                    .map(collection -> new Look(round, collection))
+                    .toList();
+            addMoves(round, looks, Reason.DRAINING);
+            addMoves(round, looks, Reason.ZONE);
+            if (round.isFirstPass()) {
+                new LoadRule(round).plan();
+            }
+            addMoves(round, looks, Reason.IMBALANCE);
+        } while (round.nextPass());
         CooledRule.plan(round);
         return new Plan(List.copyOf(round.moves), List.copyOf(round.hotSpots), Set.copyOf(round.tooCostly));
     }
@@ -273,7 +319,11 @@ public final class BalancerPolicy {
             if (reason == Reason.DRAINING || look.collection.mayMove()) {
                 Optional<Move> move;
                 while ((move = look.next(reason)).isPresent()) {
-                    round.add(move.get());
+                    if (round.isFirstPass() || round.hasRoomFor(move.get())) {
+                        round.add(move.get());
+                    } else {
+                        round.recipients.add(move.get().to());
+                    }
                 }
             }
         }

@@ -27,14 +27,15 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
      * @param draining whether it is being removed: everything leaves, nothing comes
      * @param zones the zones it belongs to
      * @param freeBytes its primary's free disk space above the reserve
+     * @param maxMigrations how many ranges it can donate or receive at once
      */
-    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes) {
+    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes, int maxMigrations) {
         public Shard {
             zones = Set.copyOf(zones);
         }
 
         public Shard(ShardId id, boolean draining, Set<String> zones) {
-            this(id, draining, zones, Long.MAX_VALUE);
+            this(id, draining, zones, Long.MAX_VALUE, 1);
         }
 
         /** A received chunk is written to both the log and the store. */

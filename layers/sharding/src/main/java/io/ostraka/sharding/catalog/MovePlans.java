@@ -5,7 +5,9 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -92,7 +94,7 @@ public final class MovePlans {
             boolean waitForDelete,
             Operation operation) {
         return open(
-                namespace, min, max, to, waitForDelete, locks -> catalog.locks().acquire(locks, operation));
+                namespace, min, max, to, waitForDelete, plan -> catalog.locks().acquire(locksOf(plan), operation));
     }
 
     /** Stores a plan without waiting. Throws ConflictingOperationInProgress if its locks are taken. */
@@ -104,11 +106,41 @@ public final class MovePlans {
                 max,
                 to,
                 waitForDelete,
-                locks -> catalog.locks()
-                        .tryAcquire(locks)
-                        .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                "Cannot migrate a chunk of '%s' now: another operation is using the collection or one of the shards",
-                                namespace)));
+                plan -> catalog.locks().tryAcquire(locksOf(plan)).orElseThrow(() -> conflict(namespace)));
+    }
+
+    /**
+     * Stores a plan without waiting, even if other plans from this method use its shards. The caller limits their number.
+     * Throws ConflictingOperationInProgress if its locks are taken, or if its range is migrating. For one thread only.
+     */
+    public Optional<MovePlan> openConcurrent(
+            Namespace namespace, BsonDocument min, BsonDocument max, ShardId to, boolean waitForDelete) {
+        return open(namespace, min, max, to, waitForDelete, plan -> {
+            if (overlapsAnother(plan)) {
+                throw conflict(namespace);
+            }
+            return catalog.locks()
+                    .tryAcquire(LockRequest.concurrentMigration(namespace, plan.from(), to))
+                    .orElseThrow(() -> conflict(namespace));
+        });
+    }
+
+    /** Whether every config server could resume several migrations of one shard. */
+    public boolean mayRunConcurrently() {
+        return DataFormat.CONCURRENT_MIGRATIONS.isAllowedIn(catalog.store().formatVersion());
+    }
+
+    private boolean overlapsAnother(MovePlan plan) {
+        ShardKey key = catalog.require(plan.namespace()).row().key();
+        KeyRange range = range(key, plan.min(), plan.max());
+        return of(plan.namespace()).stream()
+                .anyMatch(other -> range(key, other.min(), other.max()).overlaps(range));
+    }
+
+    private static CommandException conflict(Namespace namespace) {
+        return CONFLICTING_OPERATION_IN_PROGRESS.because(
+                "Cannot migrate a chunk of '%s' now: another operation is using the collection or one of the shards",
+                namespace);
     }
 
     private Optional<MovePlan> open(
@@ -117,7 +149,7 @@ public final class MovePlans {
             BsonDocument max,
             ShardId to,
             boolean waitForDelete,
-            Function<LockRequest, LockTable.Ticket> acquire) {
+            Function<MovePlan, LockTable.Ticket> acquire) {
         CollectionRow collection = catalog.require(namespace).row();
         UUID id = catalog.ids().uuid();
         Supplier<MovePlan> current = () -> new MovePlan(
@@ -136,7 +168,7 @@ public final class MovePlans {
             if (wanted.from().equals(to)) {
                 return Optional.empty();
             }
-            LockTable.Ticket ticket = acquire.apply(locksOf(wanted));
+            LockTable.Ticket ticket = acquire.apply(wanted);
             try {
                 // The wait can end with another donor, whose lock is then needed.
                 if (catalog.locked(namespace, () -> current.get().equals(wanted) && store(wanted, ticket))) {

@@ -11,9 +11,9 @@ record Lock(Resource resource, String name, Mode mode) {
         TOPOLOGY,
         /** A shard's membership in the cluster. */
         SHARD,
-        /** A shard's one outgoing migration. */
+        /** A shard's outgoing migrations. */
         DONOR,
-        /** A shard's one incoming migration. */
+        /** A shard's incoming migrations. */
         RECIPIENT,
         DATABASE,
         /** The choice of a database's primary shard. */

@@ -64,8 +64,17 @@ public final class LockRequest {
     }
 
     public static LockRequest migration(Namespace namespace, ShardId from, ShardId to) {
+        return migration(namespace, from, to, EXCLUSIVE);
+    }
+
+    /** For the migrations of a balancer round, which may share their shards with each other. */
+    public static LockRequest concurrentMigration(Namespace namespace, ShardId from, ShardId to) {
+        return migration(namespace, from, to, INTENT_EXCLUSIVE);
+    }
+
+    private static LockRequest migration(Namespace namespace, ShardId from, ShardId to, Lock.Mode slots) {
         return migrations(List.of(namespace))
-                .and(Stream.of(EXCLUSIVE.on(DONOR, from.name()), EXCLUSIVE.on(RECIPIENT, to.name())))
+                .and(Stream.of(slots.on(DONOR, from.name()), slots.on(RECIPIENT, to.name())))
                 .and(shards(List.of(from, to)));
     }
 

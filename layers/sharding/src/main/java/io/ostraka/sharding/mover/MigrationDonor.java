@@ -45,6 +45,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
@@ -98,6 +99,7 @@ final class MigrationDonor {
     private final CatchUpLag lag = new CatchUpLag();
     private final Pull pull = new Pull();
     private final MoveSteps steps;
+    private final ReentrantLock criticalSection;
     private volatile boolean closed;
 
     /** The critical sections in which the recipient had fetched the whole oplog but did not finish. */
@@ -111,8 +113,16 @@ final class MigrationDonor {
     /**
      * @param recipients the recipient's members
      * @param self this member's address
+     * @param criticalSection shared by all of this shard's outgoing migrations
      */
-    MigrationDonor(MoverParts parts, MovePlan plan, KeyRange range, List<String> recipients, String self) {
+    MigrationDonor(
+            MoverParts parts,
+            MovePlan plan,
+            KeyRange range,
+            List<String> recipients,
+            String self,
+            ReentrantLock criticalSection) {
+        this.criticalSection = criticalSection;
         this.parts = parts;
         this.plan = plan;
         this.range = range;
@@ -284,11 +294,7 @@ final class MigrationDonor {
             while (true) {
                 awaitCaughtUp();
                 awaitDecided();
-                if (attempts >= STEPS_BACK) {
-                    parts.transactions().abortIn(ident(), range);
-                }
-                int earlierLateWrites = lateWrites;
-                if (block()) {
+                if (blockInTurn(attempts)) {
                     return Optional.empty();
                 }
                 attempts++;
@@ -305,7 +311,6 @@ final class MigrationDonor {
                             lateWrites));
                 }
                 parts.counters().increment(ShardCount.STEPS_BACK);
-                steps.at(MoveSteps.Step.FOLLOW);
                 LogEvent.log(
                         LOG.atInfo(),
                         20_000_055,
@@ -313,10 +318,6 @@ final class MigrationDonor {
                         plan.id(),
                         plan.namespace(),
                         attempts);
-                if (lateWrites > earlierLateWrites && attempts > STEPS_BACK) {
-                    // Consecutive critical sections would starve the range's other writers until the long write ends.
-                    awaitPull(() -> false, parts.limits().blockedMillis());
-                }
             }
         } catch (CommandException e) {
             // A recipient with a damaged file returns InternalError on every attempt.
@@ -326,6 +327,29 @@ final class MigrationDonor {
             throw e;
         } catch (StorageFailure e) {
             return Optional.of(e.getMessage());
+        }
+    }
+
+    /** Attempts the critical section after those of other migrations, each of which is limited in time. */
+    private boolean blockInTurn(int earlierAttempts) {
+        criticalSection.lock();
+        try {
+            awaitPull(() -> true, 0);
+            if (earlierAttempts >= STEPS_BACK) {
+                parts.transactions().abortIn(ident(), range);
+            }
+            int earlierLateWrites = lateWrites;
+            if (block()) {
+                return true;
+            }
+            steps.at(MoveSteps.Step.FOLLOW);
+            if (lateWrites > earlierLateWrites && earlierAttempts >= STEPS_BACK) {
+                // Consecutive critical sections would starve the other writers until the long write ends.
+                awaitPull(() -> false, parts.limits().blockedMillis());
+            }
+            return false;
+        } finally {
+            criticalSection.unlock();
         }
     }
 

@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -67,6 +68,9 @@ public final class Mover implements AutoCloseable {
     /** Held while a receipt begins. */
     private final ReentrantLock receiving = new ReentrantLock();
 
+    /** Outgoing migrations take turns, because a multi-document write can start only while no range is blocked. */
+    private final ReentrantLock criticalSection = new ReentrantLock(true);
+
     private final AbandonedReceipts abandoned;
 
     public Mover(MoverParts parts) {
@@ -77,6 +81,13 @@ public final class Mover implements AutoCloseable {
     /** Begins what is done without being asked, on the primary. */
     public void start() {
         abandoned.start();
+    }
+
+    /** Returns how many migrations this shard can take part in now, up to the configured number. */
+    public int capacity(int configured) {
+        boolean allowed = DataFormat.CONCURRENT_MIGRATIONS.isAllowedIn(
+                parts.writes().format().getAsInt());
+        return allowed && !parts.background().isYielding() ? configured : 1;
     }
 
     public List<Command<?>> commands() {
@@ -172,7 +183,7 @@ public final class Mover implements AutoCloseable {
         KeyRange range =
                 stored(MoveRows.DONATIONS, plan.id()).map(MoveRows::range).orElseGet(() -> planned(plan));
         String self = parts.address().get();
-        MigrationDonor donation = new MigrationDonor(parts, plan, range, request.toHosts(), self);
+        MigrationDonor donation = new MigrationDonor(parts, plan, range, request.toHosts(), self, criticalSection);
         donations.put(plan.id(), donation);
         return donation;
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -71,7 +72,8 @@ public final class MigrationReplies {
             List<String> withoutKeyIndex,
             Map<String, List<String>> untrackedBuilds,
             long freeBytes,
-            boolean fsyncLocked) {
+            boolean fsyncLocked,
+            int maxMigrations) {
         public static DataSizesReply parse(BsonDocument reply) {
             Map<String, Long> bytes = new LinkedHashMap<>();
             reply.getDocument("bytes")
@@ -84,7 +86,8 @@ public final class MigrationReplies {
                     Replies.strings(reply.getArray("withoutKeyIndex")),
                     builds,
                     reply.getInt64("freeBytes", new BsonInt64(Long.MAX_VALUE)).getValue(),
-                    reply.getBoolean("fsyncLocked", BsonBoolean.FALSE).getValue());
+                    reply.getBoolean("fsyncLocked", BsonBoolean.FALSE).getValue(),
+                    reply.getInt32("maxMigrations", new BsonInt32(1)).getValue());
         }
 
         public BsonDocument toBson() {
@@ -96,7 +99,8 @@ public final class MigrationReplies {
                     .append("withoutKeyIndex", Replies.array(withoutKeyIndex))
                     .append("untrackedBuilds", builds)
                     .append("freeBytes", new BsonInt64(freeBytes))
-                    .append("fsyncLocked", BsonBoolean.valueOf(fsyncLocked));
+                    .append("fsyncLocked", BsonBoolean.valueOf(fsyncLocked))
+                    .append("maxMigrations", new BsonInt32(maxMigrations));
         }
     }
 

@@ -14,21 +14,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Reports a shard's owned bytes per collection and its free disk space to the balancer. */
+/** Reports a shard's owned bytes per collection, its free disk space and its capacity for migrations to the balancer. */
 @NullMarked
 public final class DataSizesCommand {
     private DataSizesCommand() {}
 
-    public static Command<?> of(Views views, LongSupplier freeBytes, BooleanSupplier fsyncLocked) {
+    public static Command<?> of(
+            Views views, LongSupplier freeBytes, BooleanSupplier fsyncLocked, IntSupplier maxMigrations) {
         return CommandSpec.internal(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse)
-                .handle((_, _) -> sizes(views, freeBytes.getAsLong(), fsyncLocked.getAsBoolean())
+                .handle((_, _) -> sizes(
+                                views, freeBytes.getAsLong(), fsyncLocked.getAsBoolean(), maxMigrations.getAsInt())
                         .toBson());
     }
 
-    private static DataSizesReply sizes(Views views, long freeBytes, boolean fsyncLocked) {
+    private static DataSizesReply sizes(Views views, long freeBytes, boolean fsyncLocked, int maxMigrations) {
         Map<String, Long> bytes = new LinkedHashMap<>();
         List<String> withoutKeyIndex = new ArrayList<>();
         Map<String, List<String>> untrackedBuilds = new LinkedHashMap<>();
@@ -52,6 +55,6 @@ public final class DataSizesCommand {
                 }
             }
         }
-        return new DataSizesReply(bytes, withoutKeyIndex, untrackedBuilds, freeBytes, fsyncLocked);
+        return new DataSizesReply(bytes, withoutKeyIndex, untrackedBuilds, freeBytes, fsyncLocked, maxMigrations);
     }
 }

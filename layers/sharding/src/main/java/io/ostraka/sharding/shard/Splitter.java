@@ -96,11 +96,14 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    /** What a check depended on. Resharding restarts versions, and a new size limit applies to idle chunks too. */
-    private record Checked(Generation generation, long version, long chunkBytes, boolean autosplit) {
+    /** What a check depended on. A migration changes the versions of other chunks, so the bound identifies one. A new size limit applies to idle chunks too. */
+    private record Checked(Generation generation, ByteBuffer max, long chunkBytes, boolean autosplit) {
         static Checked of(KnownPlacement known, Chunk chunk) {
             return new Checked(
-                    known.table().orElseThrow().generation(), chunk.version(), known.chunkBytes(), known.autosplit());
+                    known.table().orElseThrow().generation(),
+                    ByteBuffer.wrap(chunk.range().max()),
+                    known.chunkBytes(),
+                    known.autosplit());
         }
     }
 
@@ -151,7 +154,7 @@ public final class Splitter implements AutoCloseable {
     private final AtomicLong writtenBytes = new AtomicLong();
 
     private final Map<ChunkId, Written> written = new ConcurrentHashMap<>();
-    /** Chunks looked at, with the version they had. Only the splitter's thread. */
+    /** Chunks looked at, with what the check depended on. Only the splitter's thread. */
     private final NavigableMap<ChunkId, Checked> looked = new TreeMap<>(ChunkId.ORDER);
     /** Chunks to look at once more, and from when on: what was counted may not have been there yet. Only the splitter's thread. */
     private final Map<ChunkId, Long> again = new HashMap<>();
@@ -525,7 +528,11 @@ public final class Splitter implements AutoCloseable {
                 if (part.version() > table.highest().asLong()) {
                     looked.put(
                             ChunkId.of(table.namespace(), part),
-                            new Checked(table.generation(), part.version(), chunkBytes, true));
+                            new Checked(
+                                    table.generation(),
+                                    ByteBuffer.wrap(part.range().max()),
+                                    chunkBytes,
+                                    true));
                 }
             }
         });

@@ -40,7 +40,12 @@ class BalancerPolicyTest {
         int shards = 2 + random.nextInt(5);
         List<ClusterState.Shard> all = new ArrayList<>();
         for (int i = 0; i < shards; i++) {
-            all.add(new ClusterState.Shard(new ShardId("s" + i), i == 0 && random.nextBoolean(), Set.of()));
+            all.add(new ClusterState.Shard(
+                    new ShardId("s" + i),
+                    i == 0 && random.nextBoolean(),
+                    Set.of(),
+                    Long.MAX_VALUE,
+                    1 + random.nextInt(4)));
         }
         List<Chunk> chunks = new ArrayList<>();
         byte[] from = KEY.lowest();
@@ -76,8 +81,13 @@ class BalancerPolicyTest {
                 assertThat(move.from()).isNotEqualTo(move.to());
                 changed.add(new Chunk(move.chunk().range(), move.to(), 1000L * ++moved));
             }
-            assertThat(moves.stream().map(BalancerPolicy.Move::to)).doesNotHaveDuplicates();
-            assertThat(moves.stream().map(BalancerPolicy.Move::from)).doesNotHaveDuplicates();
+            assertThat(moves.stream().map(move -> move.part().range())).doesNotHaveDuplicates();
+            for (ClusterState.Shard shard : all) {
+                assertThat(moves.stream().filter(move -> move.to().equals(shard.id())))
+                        .hasSizeLessThanOrEqualTo(shard.maxMigrations());
+                assertThat(moves.stream().filter(move -> move.from().equals(shard.id())))
+                        .hasSizeLessThanOrEqualTo(shard.maxMigrations());
+            }
             table = table.with(changed);
             assertThat(moved).as("moves until rest").isLessThan(10 * count + 10);
         }

@@ -102,6 +102,21 @@ class ClusterCatalogTest {
     }
 
     @Test
+    void concurrentMigrationsShareShardsButNotRanges() {
+        MovePlan first = plans.openConcurrent(THINGS, at(1), at(3), B, false).orElseThrow();
+        MovePlan second = plans.openConcurrent(THINGS, at(3), at(5), B, false).orElseThrow();
+        assertThatThrownBy(() -> plans.openConcurrent(THINGS, at(4), at(6), B, false))
+                .hasMessageContaining("another operation");
+        assertThatThrownBy(() -> plans.open(THINGS, at(7), at(8), B, false)).hasMessageContaining("another operation");
+        for (MovePlan plan : List.of(second, first)) {
+            PlacementVersion before = table().versionOf(A);
+            assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.COMMITTED);
+            assertThat(table().versionOf(A).agreesWith(before)).isFalse();
+        }
+        assertThat(table().chunksOf(B)).isEqualTo(2);
+    }
+
+    @Test
     void anAbortedPlanNeverCommits() {
         MovePlan plan = plans.open(THINGS, KEY.lowestBound(), KEY.highestBound(), B, false)
                 .orElseThrow();

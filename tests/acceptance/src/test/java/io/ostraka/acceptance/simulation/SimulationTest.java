@@ -137,6 +137,18 @@ class SimulationTest {
         });
     }
 
+    @Test
+    void concurrentMigrationsLoseNothing() throws IOException {
+        runsPerWorld = SLOW_RUNS;
+        shards = 3;
+        AtomicLong peak = new AtomicLong();
+        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 20)), (world, seed, number) -> {
+            peak.accumulateAndGet(new DrainScenario(world, seed, "drained" + number).run(), Math::max);
+            lives.incrementAndGet();
+        });
+        assertThat(peak).hasValueBetween(2, 4);
+    }
+
     private void runTransactions(int worlds) throws IOException {
         shards = 3;
         run(worlds, this::transact);

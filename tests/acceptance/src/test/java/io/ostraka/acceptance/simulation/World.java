@@ -113,6 +113,9 @@ final class World implements AutoCloseable {
         for (MemberProcess shard : members.subList(1, members.size())) {
             BsonDocument unused = client().untilKnown(
                             "admin", new BsonDocument("addShard", new BsonString(shard.connectionString())));
+            // The default depends on the machine, so a seed would not replay on another one.
+            var _ = new Client(client, shard.address(), scheduler, ids)
+                    .untilKnown("admin", BsonDocument.parse("{setParameter: 1, maxConcurrentMigrations: 4}"));
         }
         // Key samples are not seeded, so moves by load would not replay. LoadSimulationTest covers that policy.
         var _ = client().untilKnown(

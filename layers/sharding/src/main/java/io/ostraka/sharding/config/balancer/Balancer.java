@@ -46,8 +46,8 @@ public final class Balancer implements AutoCloseable {
     /**
      * Pauses.
      *
-     * @param afterWork after a round that moved something
-     * @param idle after one that did not
+     * @param afterWork before the first round, and after one that made progress without a migration
+     * @param idle after a round without progress
      * @param merges between looks for chunks to merge
      * @param settled how long a chunk must have been on its shard before it is merged
      * @param indexLooks between comparisons of the indexes that shards have
@@ -132,14 +132,14 @@ public final class Balancer implements AutoCloseable {
     }
 
     private void loop() {
-        boolean moved = true;
-        while (pause.await(moved ? limits.afterWork() : limits.idle())) {
-            moved = false;
+        Duration next = limits.afterWork();
+        while (pause.await(next)) {
+            next = limits.idle();
             inRound = true;
             try {
                 if (services.settings().balancerOn()
                         && services.settings().inWindow(services.clock().wallMillis())) {
-                    moved = round();
+                    next = round();
                     hindrance = "";
                 }
             } catch (RuntimeException e) {
@@ -147,7 +147,7 @@ public final class Balancer implements AutoCloseable {
                 hindrance = String.valueOf(e.getMessage());
                 note(0, 0, 0, hindrance);
             } finally {
-                inRound = false;
+                inRound = next.isZero();
                 long unused = rounds.incrementAndGet();
                 roundEnded.ring();
             }
@@ -158,7 +158,8 @@ public final class Balancer implements AutoCloseable {
     private record Begun(
             BalancerPolicy.Move move, BsonDocument bounds, CompletableFuture<MigrationRunner.Outcome> outcome) {}
 
-    private boolean round() {
+    /** Returns the pause before the next round. There is none after a migration, because shards pace their own work. */
+    private Duration round() {
         long started = services.clock().nanos();
         moves.splitAtZones();
         Map<ShardId, MigrationRunner.Outcome> followers = new Colocation(services, moves).follow();
@@ -176,7 +177,10 @@ public final class Balancer implements AutoCloseable {
             }
             plan.hotSpots().forEach(decisions::found);
             loads.record(state, load, plan, List.of());
-            return followed || moveDatabase() || defragments;
+            if (followed) {
+                return Duration.ZERO;
+            }
+            return moveDatabase() || defragments ? limits.afterWork() : limits.idle();
         }
         List<Begun> begun = new ArrayList<>();
         String error = "";
@@ -191,6 +195,8 @@ public final class Balancer implements AutoCloseable {
                 }
             }
         }
+        // Failures come last, so that a success of the same shard or collection does not hide them.
+        begun.sort(Comparator.comparing(each -> each.outcome.join().decision() != Decision.COMMITTED));
         List<Begun> moved = new ArrayList<>();
         for (Begun each : begun) {
             MigrationRunner.Outcome outcome = each.outcome.join();
@@ -207,10 +213,10 @@ public final class Balancer implements AutoCloseable {
         loads.record(state, load, plan, moved.stream().map(Begun::move).toList());
         moved.forEach(each -> decisions.moved(each.move, each.bounds));
         note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved.size(), error);
-        return !moved.isEmpty();
+        return moved.isEmpty() ? limits.idle() : Duration.ZERO;
     }
 
-    /** A shard donates one range per round, so a migration that always fails would otherwise starve later collections. */
+    /** A shard donates few ranges per round, so a migration that always fails would otherwise starve later collections. */
     private ClusterState withFailingLast(ClusterState state) {
         failing.retainAll(
                 state.collections().stream().map(ClusterState.Collection::uuid).collect(Collectors.toSet()));

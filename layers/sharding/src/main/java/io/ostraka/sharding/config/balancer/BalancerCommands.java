@@ -15,6 +15,7 @@ import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.balancer.HotSpot;
 import io.ostraka.sharding.balancer.LoadLedger;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
@@ -36,7 +37,7 @@ import org.bson.BsonString;
  * { balancerStop: 1 }   →  { }   after the running round has ended; 50 if maxTimeMS passes first
  * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds, blockers?, recentDecisions? }
  * { balancerCollectionStatus: "db.coll", dryRun: bool? }
- *     → { chunkSize, balancerCompliant, firstComplianceViolation?, detail?, note?, blockers?, balanceByLoad, load?, plannedMoves? }
+ *     → { chunkSize, balancerCompliant, firstComplianceViolation?, detail?, progress?, note?, blockers?, balanceByLoad, load?, plannedMoves? }
  * </pre>
  */
 public final class BalancerCommands {
@@ -135,6 +136,9 @@ public final class BalancerCommands {
                             "firstComplianceViolation",
                             new BsonString(move.reason().word()))
                     .append("detail", new BsonString(move.detail()));
+            if (move.reason() != BalancerPolicy.Reason.LOAD) {
+                reply.append("progress", progress(state, collection));
+            }
             // A drain ignores some blockers.
             List<MigrationBlocker> relevant = found.stream()
                     .filter(blocker -> move.reason() != BalancerPolicy.Reason.DRAINING
@@ -162,6 +166,19 @@ public final class BalancerCommands {
                             .toList()));
         }
         return reply;
+    }
+
+    /** The leader of a colocation group reports for all members. */
+    private BsonDocument progress(ClusterState state, ClusterState.Collection collection) {
+        Namespace namespace = collection.table().namespace();
+        List<Namespace> members = ColocationGroup.of(services.catalog(), namespace)
+                .map(group ->
+                        group.members().stream().map(CollectionRow::namespace).toList())
+                .orElse(List.of(namespace));
+        return services.moves()
+                .progress(
+                        migration -> members.contains(migration.namespace()),
+                        BalancerPolicy.bytesToMove(state, collection));
     }
 
     private static BsonDocument describe(ClusterState state, ClusterLoad load, List<HotSpot> hotSpots) {

@@ -50,7 +50,7 @@ public final class ChunkCommitCommands {
                 CommandSpec.internal(MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse)
                         .handle(this::jumbo),
                 CommandSpec.internal(CommitMoveRequest.NAME, CommandRequirements.Kind.CONTROL, CommitMoveRequest::parse)
-                        .handle((request, _) -> decision(services.plans().commit(request.plan(), request.details()))),
+                        .handle((request, _) -> decision(services.moves().commit(request.plan(), request.details()))),
                 CommandSpec.internal(SettleMoveRequest.NAME, CommandRequirements.Kind.CONTROL, SettleMoveRequest::parse)
                         .handle((request, _) ->
                                 decision(services.plans().abortIfOpen(request.plan(), request.reason()))),

@@ -251,13 +251,19 @@ public final class ChunkMigrations {
         // A collection whose hashed shard key index was dropped cannot migrate.
         Set<String> withoutKeyIndex = new HashSet<>();
         List<ClusterState.Shard> states = new ArrayList<>();
+        boolean concurrent = plans.mayRunConcurrently();
         for (ShardRow shard : catalog.shards()) {
             DataSizesReply reply = DataSizesReply.parse(shards.call(
                     shard.id(), new DataSizesRequest().toBson(), Deadline.in(clock, DATA_SIZES_TIMEOUT_MILLIS)));
             reply.bytes()
                     .forEach((namespace, size) -> bytes.computeIfAbsent(namespace, _ -> new HashMap<>())
                             .put(shard.id(), size));
-            states.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), reply.freeBytes()));
+            states.add(new ClusterState.Shard(
+                    shard.id(),
+                    shard.draining(),
+                    shard.zones(),
+                    reply.freeBytes(),
+                    concurrent ? reply.maxMigrations() : 1));
             withoutKeyIndex.addAll(reply.withoutKeyIndex());
         }
         List<ClusterState.Collection> collections = new ArrayList<>();
@@ -300,21 +306,24 @@ public final class ChunkMigrations {
     public Optional<CompletableFuture<MigrationRunner.Outcome>> start(BalancerPolicy.Move move) {
         Namespace namespace = move.collection().table().namespace();
         KeyRange range = move.chunk().range();
+        boolean colocated = ColocationGroup.of(catalog, namespace).isPresent();
         // A colocated value can span several stored chunks.
         Optional<BsonDocument> max = boundAt(move.collection().table(), range.max());
         Optional<ChunkRow> row = catalog.chunk(namespace, range.min())
                 .filter(chunk -> chunk.shard().equals(move.from())
                         && max.isPresent()
                         && (chunk.range().equals(range)
-                                || (Arrays.equals(chunk.range().min(), range.min())
-                                        && ColocationGroup.of(catalog, namespace)
-                                                .isPresent())));
-        return row.flatMap(chunk -> plans.open(
-                        namespace,
-                        move.part().min().map(RawDocument::toBson).orElseGet(chunk::min),
-                        move.part().max().map(RawDocument::toBson).orElseGet(max::orElseThrow),
-                        move.to(),
-                        settings.waitsForDelete()))
+                                || (Arrays.equals(chunk.range().min(), range.min()) && colocated)));
+        return row.flatMap(chunk -> {
+                    BsonDocument low =
+                            move.part().min().map(RawDocument::toBson).orElseGet(chunk::min);
+                    BsonDocument high =
+                            move.part().max().map(RawDocument::toBson).orElseGet(max::orElseThrow);
+                    // A group's other members follow one range at a time, so its leader must not run ahead.
+                    return colocated
+                            ? plans.open(namespace, low, high, move.to(), settings.waitsForDelete())
+                            : plans.openConcurrent(namespace, low, high, move.to(), settings.waitsForDelete());
+                })
                 .map(runner::run);
     }
 

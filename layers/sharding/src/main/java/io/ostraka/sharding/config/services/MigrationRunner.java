@@ -17,6 +17,7 @@ import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.Interruptions;
 import io.ostraka.sharding.remote.ShardCaller;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +51,11 @@ public final class MigrationRunner implements AutoCloseable {
     private final Clock clock;
     private final Executor threads;
     private final Map<UUID, CompletableFuture<Outcome>> running = new ConcurrentHashMap<>();
-    private final Map<ShardId, String> waits = new ConcurrentHashMap<>();
+    private final Map<MovePlan, String> waits = new ConcurrentHashMap<>();
+    /** Omits resumed migrations, whose start is unknown. */
+    private final Map<UUID, Long> startNanos = new ConcurrentHashMap<>();
+
+    private final MigrationRates rates = new MigrationRates();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** @param threads makes a virtual thread a task, or throws a {@link CommandException} when this process leads no more */
@@ -67,6 +74,7 @@ public final class MigrationRunner implements AutoCloseable {
         if (other != null) {
             return other;
         }
+        startNanos.put(plan.id(), clock.nanos());
         try {
             threads.execute(() -> carryOut(plan, mine));
         } catch (CommandException over) {
@@ -82,6 +90,7 @@ public final class MigrationRunner implements AutoCloseable {
         } catch (RuntimeException e) {
             outcome.completeExceptionally(e);
         } finally {
+            startNanos.remove(plan.id());
             running.remove(plan.id(), outcome);
         }
     }
@@ -96,7 +105,28 @@ public final class MigrationRunner implements AutoCloseable {
                     plan.id(),
                     plan.namespace());
             CompletableFuture<Outcome> ignored = run(plan);
+            startNanos.remove(plan.id());
         }
+    }
+
+    /** Commits a migration as {@link MovePlans#commit} does, and measures its rate. */
+    public Decision commit(UUID id, BsonDocument details) {
+        Decision decision = plans.commit(id, details);
+        Long start = startNanos.remove(id);
+        if (decision == Decision.COMMITTED && start != null) {
+            long bytes = details.getDocument("counts", new BsonDocument())
+                    .getNumber("clonedBytes", new BsonInt64(0))
+                    .longValue();
+            plans.get(id)
+                    .ifPresent(plan -> rates.add(
+                            new MigrationRates.Migration(plan.namespace(), plan.from(), bytes, start, clock.nanos())));
+        }
+        return decision;
+    }
+
+    /** Returns {@link MigrationRates#progress} for the present. */
+    public BsonDocument progress(Predicate<MigrationRates.Migration> selected, long bytesRemaining) {
+        return rates.progress(selected, bytesRemaining, clock.nanos());
     }
 
     /** Plans being carried out. */
@@ -104,9 +134,12 @@ public final class MigrationRunner implements AutoCloseable {
         return running.size();
     }
 
-    /** Why the move away from a shard does not go on at the moment, if it does not. */
+    /** Returns the error that one of a donor's migrations is retrying after, if any. */
     public Optional<String> waitsFor(ShardId from) {
-        return Optional.ofNullable(waits.get(from));
+        return waits.entrySet().stream()
+                .filter(wait -> wait.getKey().from().equals(from))
+                .map(Map.Entry::getValue)
+                .min(Comparator.naturalOrder());
     }
 
     private Outcome drive(MovePlan plan) {
@@ -114,9 +147,9 @@ public final class MigrationRunner implements AutoCloseable {
         while (outcome == null) {
             try {
                 outcome = attempt(plan);
-                waits.remove(plan.from());
+                waits.remove(plan);
             } catch (CommandException e) {
-                waits.put(plan.from(), e.getMessage());
+                waits.put(plan, e.getMessage());
                 LogEvent.log(
                         LOG.atInfo(),
                         20_000_046,

@@ -49,14 +49,19 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
     record Request(String set, List<String> hosts, Optional<String> name, Authority authority) {}
 
     private final ConfigServices services;
+    private final Runnable wakeBalancer;
     private final ShardBinding binding;
     private final Supplier<ObjectId> clusterId;
     private final Supplier<String> configConnectionString;
 
     public AddShardCommand(
-            ConfigServices services, Supplier<ObjectId> clusterId, Supplier<String> configConnectionString) {
+            ConfigServices services,
+            Supplier<ObjectId> clusterId,
+            Supplier<String> configConnectionString,
+            Runnable wakeBalancer) {
         super(ShardingSpecs.ADD_SHARD.forwarded().withParser(AddShardCommand::parseRequest));
         this.services = services;
+        this.wakeBalancer = wakeBalancer;
         binding = new ShardBinding(services, clusterId);
         this.clusterId = clusterId;
         this.configConnectionString = configConnectionString;
@@ -293,6 +298,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                         new BsonDocument("name", new BsonString(joining.id.name()))
                                 .append("host", new BsonString(shard.connectionString()))));
         services.store().commit(changes);
+        wakeBalancer.run();
     }
 
     /** A new shard must support the data format that the cluster has enabled. */

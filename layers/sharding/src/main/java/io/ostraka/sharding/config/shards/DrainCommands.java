@@ -22,7 +22,7 @@ import org.bson.BsonString;
  * Commands that remove shards and transition to or from a dedicated config server.
  *
  * <pre>
- * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, note?, blockers?, dbsToMove?, collectionsToMove? }
+ * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, progress?, note?, blockers?, dbsToMove?, collectionsToMove? }
  * { transitionToDedicatedConfigServer: 1 }  →  the same for shard "config", and "pendingDataCleanup" before it is completed
  * { transitionFromDedicatedConfigServer: 1 }             →  { }   the config servers hold documents from now on, as shard "config"
  * </pre>
@@ -128,7 +128,9 @@ public final class DrainCommands {
             return told("waiting for data to be cleaned up", "pendingDataCleanup", id)
                     .append("pendingRangeDeletions", left.remaining().get(ShardDrainer.CLEANING));
         }
-        return left.into(told("draining ongoing", "ongoing", id), draining.blockers(id));
+        BsonDocument reply = told("draining ongoing", "ongoing", id);
+        draining.progress(id, operation).ifPresent(progress -> reply.append("progress", progress));
+        return left.into(reply, draining.blockers(id));
     }
 
     private static BsonDocument told(String text, String state, ShardId id) {
@@ -169,6 +171,7 @@ public final class DrainCommands {
         if (!blockers.isEmpty()) {
             reply.append("obstacle", new BsonString(MigrationBlocker.text(blockers)));
         }
+        draining.progress(shard.id(), operation).ifPresent(progress -> reply.append("progress", progress));
         return left.into(reply, blockers);
     }
 }

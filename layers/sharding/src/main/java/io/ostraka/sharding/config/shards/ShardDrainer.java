@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.shards;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.ZONE_STILL_IN_USE;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -18,9 +19,11 @@ import io.ostraka.sharding.config.balancer.MigrationBlockers;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.lock.LockRequest;
+import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.CleanUpReply;
+import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,7 @@ public final class ShardDrainer {
                     + "to move them sooner.";
 
     private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(50);
+    private static final long SIZES_TIMEOUT_MILLIS = 2_000;
 
     private final ConfigServices services;
     private final MigrationBlockers blockers;
@@ -199,6 +203,25 @@ public final class ShardDrainer {
                     .append("reshardings", new BsonInt64(cleaned.reshardings()));
         }
         return left;
+    }
+
+    /** Returns the rate and the time left while the shard has chunks, unless it is unreachable. */
+    Optional<BsonDocument> progress(ShardId id, Operation operation) {
+        try {
+            DataSizesReply sizes = DataSizesReply.parse(services.shards()
+                    .call(
+                            id,
+                            new DataSizesRequest().toBson(),
+                            operation.deadline().atMost(SIZES_TIMEOUT_MILLIS)));
+            long bytes =
+                    sizes.bytes().values().stream().mapToLong(Long::longValue).sum();
+            return bytes == 0
+                    ? Optional.empty()
+                    : Optional.of(services.moves()
+                            .progress(migration -> migration.donor().equals(id), bytes));
+        } catch (CommandException unreachable) {
+            return Optional.empty();
+        }
     }
 
     List<MigrationBlocker> blockers(ShardId id) {
