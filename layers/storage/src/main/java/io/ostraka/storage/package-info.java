@@ -19,8 +19,8 @@
  * <caption>Column families of format 1</caption>
  * <tr><th>family</th><th>key</th><th>value</th></tr>
  * <tr><td>meta</td><td>chosen by the module node</td><td>chosen by the module node</td></tr>
- * <tr><td>records</td><td>ident (4) + RecordId (8 for a number)</td><td>the document's BSON</td></tr>
- * <tr><td>index</td><td>ident (4) + KeyString of the fields, padded if {@link IndexStore#PADDED} + RecordId (8)</td><td>type bits</td></tr>
+ * <tr><td>records</td><td>ident (4) + RecordId</td><td>the document's BSON</td></tr>
+ * <tr><td>index</td><td>ident (4) + KeyString of the fields, padded if {@link IndexStore#PADDED} + RecordId</td><td>type bits</td></tr>
  * <tr><td>oplog</td><td>cluster time (8) + row number (4)</td><td>chosen by the module node</td></tr>
  * </table>
  *

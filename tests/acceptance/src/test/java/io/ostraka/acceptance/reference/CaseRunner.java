@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** Runs cases on one server, reusing collections and their contents where possible. */
@@ -22,6 +23,7 @@ final class CaseRunner implements AutoCloseable {
     private final Map<String, Loaded> contents = new HashMap<>();
     private final Map<String, Integer> writes = new HashMap<>();
     private int created;
+    private boolean variesLayout;
 
     private record Prepared(String name, List<BsonDocument> failures) {}
 
@@ -32,6 +34,18 @@ final class CaseRunner implements AutoCloseable {
         if (!server.shards().isEmpty()) {
             server.run("{enableSharding: '@db', primaryShard: '@shard0', $db: 'admin'}");
         }
+    }
+
+    /** Alternates Ostraka's layouts between sharded collections. */
+    CaseRunner withBothLayouts() {
+        variesLayout = true;
+        return this;
+    }
+
+    private BsonDocument withLayout(BsonDocument command) {
+        return variesLayout && created % 2 == 0 && command.containsKey("shardCollection")
+                ? command.clone().append("layout", new BsonString("insertion"))
+                : command;
     }
 
     Outcome run(Family family, Case input) {
@@ -80,6 +94,7 @@ final class CaseRunner implements AutoCloseable {
         return new Prepared(
                 name,
                 input.setup().stream()
+                        .map(this::withLayout)
                         .map(server::run)
                         .filter(CaseRunner::failed)
                         .toList());

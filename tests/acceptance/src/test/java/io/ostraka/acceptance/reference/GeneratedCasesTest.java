@@ -141,7 +141,7 @@ class GeneratedCasesTest {
             try {
                 return new Runners(
                         new CaseRunner(servers.mongodb(sharded), database),
-                        new CaseRunner(servers.ostraka(), database));
+                        new CaseRunner(servers.ostraka(), database).withBothLayouts());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
