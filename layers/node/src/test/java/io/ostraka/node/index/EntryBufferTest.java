@@ -37,7 +37,7 @@ class EntryBufferTest {
                     KeyString key = KeyString.of(
                             new BsonString("é".repeat(random.nextInt(12))),
                             random.nextBoolean() ? new BsonInt32(number) : new BsonDouble(number));
-                    expected.add(new EntryBuffer.Entry(key, RecordId.of(new byte[(int) (record % 300)], record + 1L)));
+                    expected.add(new EntryBuffer.Entry(key, RecordId.of(new byte[record % 300], record + 1L)));
                     buffer.add(expected.getLast());
                     if (buffer.size() > runBytes) {
                         runs.add(buffer.sorted());
