@@ -163,7 +163,7 @@ public final class ReadView implements AutoCloseable {
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
-    Rows sequentialRows(Family family, byte[] from, byte[] to) {
+    public Rows sequentialRows(Family family, byte[] from, byte[] to) {
         return layered(base.walk(family, from, to, true), family, from, to);
     }
 

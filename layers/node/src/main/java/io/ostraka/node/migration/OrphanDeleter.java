@@ -1,16 +1,20 @@
 package io.ostraka.node.migration;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Change;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.replication.Fate;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.RecordStore;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -36,12 +40,24 @@ public final class OrphanDeleter {
      */
     public record Deletion(int examined, long bytes, IntSupplier commit) {}
 
+    /**
+     * Permits a deletion without undo records; see decision 75.
+     *
+     * @param horizon as in {@link Change.Purge}
+     * @param scan the source of the records, if they are contiguous
+     */
+    public record Purge(long horizon, Optional<OrphanScan> scan) {}
+
     private record Examined(int records, long bytes) {}
 
     private final WriteParts parts;
 
     public OrphanDeleter(WriteParts parts) {
         this.parts = parts;
+    }
+
+    public boolean canPurge() {
+        return DataFormat.ORPHAN_PURGE.isAllowedIn(parts.format().getAsInt());
     }
 
     /**
@@ -51,7 +67,8 @@ public final class OrphanDeleter {
      * @param seen the scanned collection; another of the same name is unaffected
      * @param ids distinct records
      */
-    public Deletion delete(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
+    public Deletion delete(
+            CollectionEntry seen, KeyRange range, List<RecordId> ids, Optional<Purge> purge, Operation operation) {
         LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
         boolean proposed = false;
         try {
@@ -67,10 +84,10 @@ public final class OrphanDeleter {
             changes.expect(ids.size() * ENCODED_BYTES);
             Examined examined;
             try (View view = parts.views().open()) {
-                examined =
-                        evaluate(view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, changes);
+                examined = evaluate(
+                        view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, purge, changes);
             }
-            if (changes.isEmpty()) {
+            if (changes.records() == 0) {
                 return new Deletion(examined.records(), 0, () -> 0);
             }
             proposed = true;
@@ -101,7 +118,11 @@ public final class OrphanDeleter {
             KeyRange range,
             List<RecordId> ids,
             BitSet locked,
+            Optional<Purge> purge,
             ChangeList changes) {
+        Optional<OrphanScan> scan = purge.flatMap(Purge::scan);
+        boolean contiguous = scan.isPresent() && locked.cardinality() == ids.size();
+        purge.ifPresent(allowed -> changes.purge(new Change.Purge(collection.ident(), allowed.horizon(), contiguous)));
         int records = 0;
         long bytes = 0;
         for (;
@@ -109,14 +130,29 @@ public final class OrphanDeleter {
                 records++) {
             RecordId id = ids.get(records);
             RawDocument document =
-                    locked.get(records) ? view.document(collection, id).orElse(null) : null;
+                    locked.get(records) ? read(view, collection, id, purge).orElse(null) : null;
             if (document != null && isOrphan(collection, range, document)) {
                 changes.delete(collection, id, document, parts.indexer().keys(collection, document), false);
                 changes.encodeAhead();
                 bytes += document.size();
+            } else if (contiguous) {
+                return new Examined(records + 1, bytes); // The range tombstone must end before this record.
             }
         }
         return new Examined(records, bytes);
+    }
+
+    private static Optional<RawDocument> read(
+            View view, CollectionEntry collection, RecordId id, Optional<Purge> purge) {
+        if (purge.isEmpty()) {
+            return view.document(collection, id); // Caches it for the apply thread's undo record.
+        }
+        return purge.get()
+                .scan()
+                .map(scan -> scan.document(view, id))
+                .orElseGet(() -> Optional.ofNullable(
+                                view.store().stored(Family.RECORDS, new RecordStore(collection.ident()).key(id)))
+                        .map(RawDocument::of));
     }
 
     /** Whether a document is in the range and this shard does not own it. */

@@ -493,7 +493,12 @@ class OwnershipTest {
         assertThat(seen).hasSize(4);
         assertThat(test.member()
                         .orphanDeleter()
-                        .delete(test.member().views().catalog().get(USERS), range(0, 10), seen, test.operation())
+                        .delete(
+                                test.member().views().catalog().get(USERS),
+                                range(0, 10),
+                                seen,
+                                Optional.empty(),
+                                test.operation())
                         .commit()
                         .getAsInt())
                 .isEqualTo(2);

@@ -14,6 +14,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.migration.OrphanDeleter;
+import io.ostraka.node.migration.OrphanScan;
+import io.ostraka.node.migration.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
@@ -29,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -54,6 +55,8 @@ public final class RangeDeleter implements AutoCloseable {
 
     private static final long DELAY_STEP_MILLIS = 5;
     private static final long CALL_MILLIS = 60_000;
+
+    private static final OrphanDeleter.Deletion NO_DELETION = new OrphanDeleter.Deletion(0, 0, () -> 0);
 
     private final Views views;
     private final OrphanDeleter orphans;
@@ -180,41 +183,7 @@ public final class RangeDeleter implements AutoCloseable {
     private void clean(BsonDocument row, boolean restful) {
         cleaning.lock();
         try {
-            Optional<byte[]> after = Optional.empty();
-            boolean more = true;
-            boolean skipped = false;
-            // Unless clients are slowed, the next batch is read while one commits.
-            BooleanSupplier inFlight = () -> true;
-            while (more && !loop.isClosed()) {
-                long began = clock.nanos();
-                Batch batch = batch(row, after);
-                BooleanSupplier previous = inFlight;
-                OrphanDeleter.Deletion deletion = delete(row, batch);
-                inFlight = () -> await(deletion);
-                skipped |= !previous.getAsBoolean() || batch.over;
-                boolean partial = deletion.examined() < batch.ids.size();
-                after = partial ? Optional.of(batch.entries.get(deletion.examined() - 1)) : batch.last;
-                more = after.isPresent();
-                boolean paced = restful && !cleaning.hasQueuedThreads();
-                // A partial deletion holds the locks of the next batch.
-                if ((paced && background.isYielding()) || partial) {
-                    skipped |= !inFlight.getAsBoolean();
-                    inFlight = () -> true;
-                }
-                if (paced) {
-                    background.pace(began);
-                }
-                for (long waited = 0;
-                        restful
-                                && more
-                                && waited < batchDelayMillis.getAsLong()
-                                && !cleaning.hasQueuedThreads()
-                                && !loop.isClosed();
-                        waited += DELAY_STEP_MILLIS) {
-                    clock.pause(DELAY_STEP_MILLIS * 1_000_000);
-                }
-            }
-            if (inFlight.getAsBoolean() && !loop.isClosed() && !skipped) {
+            if (new Pass(row, restful).run()) {
                 forget(row);
             }
         } catch (StorageFailure e) {
@@ -231,6 +200,134 @@ public final class RangeDeleter implements AutoCloseable {
         } finally {
             cleaning.unlock();
         }
+    }
+
+    /** One attempt at a task. Unless clients are slowed, the next batch is read while one commits. */
+    private final class Pass {
+        private final BsonDocument task;
+        private final KeyRange range;
+        private final boolean throttled;
+        private final Optional<Long> horizon;
+        private OrphanDeleter.Deletion inFlight = NO_DELETION;
+        private boolean skipped;
+
+        Pass(BsonDocument task, boolean throttled) {
+            this.task = task;
+            this.throttled = throttled;
+            range = MoveRows.range(task);
+            horizon = purgeHorizon(task);
+        }
+
+        /** Returns whether no orphans remain. */
+        boolean run() {
+            horizon.ifPresent(this::purgeSpan);
+            deleteByIndex();
+            return !skipped && !loop.isClosed();
+        }
+
+        private void purgeSpan(long time) {
+            Optional<CollectionEntry> collection = views.catalog().find(MoveRows.uuid(task));
+            Optional<RecordSpan> span = collection
+                    .flatMap(CollectionEntry::ownership)
+                    .flatMap(owned -> RecordSpan.within(collection.get(), owned.key(), range));
+            if (span.isEmpty()) {
+                return;
+            }
+            try (OrphanScan scan = new OrphanScan(views, collection.get(), span.get())) {
+                Optional<OrphanDeleter.Purge> purge = Optional.of(new OrphanDeleter.Purge(time, Optional.of(scan)));
+                while (!loop.isClosed()) {
+                    long began = clock.nanos();
+                    List<RecordId> ids;
+                    try (View view = views.open()) {
+                        ids = isAbandoned(view, task) ? scan.peek(batchSize(view.totals(collection.get()))) : List.of();
+                    }
+                    if (ids.isEmpty()) {
+                        break;
+                    }
+                    scan.consume(submit(collection.get(), ids, purge));
+                    throttle(began, !scan.peek(1).isEmpty());
+                }
+            }
+            awaitCommit();
+        }
+
+        private void deleteByIndex() {
+            Optional<OrphanDeleter.Purge> purge = horizon.map(time -> new OrphanDeleter.Purge(time, Optional.empty()));
+            Optional<byte[]> after = Optional.empty();
+            for (boolean more = true; more && !loop.isClosed(); ) {
+                long began = clock.nanos();
+                Batch batch = batch(task, after);
+                skipped |= batch.over;
+                int examined = batch.ids.isEmpty() ? 0 : submit(batch.collection.orElseThrow(), batch.ids, purge);
+                after = examined < batch.ids.size() ? Optional.of(batch.entries.get(examined - 1)) : batch.last;
+                more = after.isPresent();
+                throttle(began, more);
+            }
+            awaitCommit();
+        }
+
+        /** Proposes a deletion, and returns the number of records that it covers. */
+        private int submit(CollectionEntry collection, List<RecordId> ids, Optional<OrphanDeleter.Purge> purge) {
+            OrphanDeleter.Deletion deletion = orphans.delete(collection, range, ids, purge, operation());
+            awaitCommit();
+            inFlight = deletion;
+            if (deletion.examined() < ids.size()) {
+                awaitCommit(); // It holds the locks of the next batch.
+            }
+            return deletion.examined();
+        }
+
+        private void awaitCommit() {
+            skipped |= !await(inFlight);
+            inFlight = NO_DELETION;
+        }
+
+        private boolean isThrottled() {
+            return throttled && !cleaning.hasQueuedThreads() && !loop.isClosed();
+        }
+
+        private void throttle(long began, boolean more) {
+            if (isThrottled()) {
+                if (background.isYielding()) {
+                    awaitCommit();
+                }
+                background.pace(began);
+            }
+            for (long waited = 0;
+                    more && waited < batchDelayMillis.getAsLong() && isThrottled();
+                    waited += DELAY_STEP_MILLIS) {
+                clock.pause(DELAY_STEP_MILLIS * 1_000_000);
+            }
+        }
+    }
+
+    /** Returns the start of the snapshot history, if the range was already abandoned then. No read then needs its documents. */
+    private Optional<Long> purgeHorizon(BsonDocument task) {
+        if (!orphans.canPurge()) {
+            return Optional.empty();
+        }
+        long start;
+        try (View now = views.open()) {
+            start = now.historyStart();
+        }
+        try (View oldest = views.at(start).orElse(null)) {
+            return Optional.of(start).filter(_ -> oldest != null && isAbandoned(oldest, task));
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.EXCEEDED_MEMORY_LIMIT) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Whether nothing can write to a task's range. No migration brings it back before the task has finished. */
+    private static boolean isAbandoned(View view, BsonDocument task) {
+        return isMeant(view, task)
+                && view.catalog()
+                        .find(MoveRows.uuid(task))
+                        .flatMap(CollectionEntry::ownership)
+                        .filter(ownership -> !ownership.owned().overlaps(MoveRows.range(task)))
+                        .isPresent();
     }
 
     /**
@@ -343,12 +440,6 @@ public final class RangeDeleter implements AutoCloseable {
         int own = background.isYielding() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
         int configured = maxBatchSize.getAsInt();
         return Math.clamp(OrphanDeleter.BATCH_BYTES / 2 / mean, 1, configured == 0 ? own : Math.min(own, configured));
-    }
-
-    private OrphanDeleter.Deletion delete(BsonDocument row, Batch batch) {
-        return batch.ids.isEmpty()
-                ? new OrphanDeleter.Deletion(0, 0, () -> 0)
-                : orphans.delete(batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
     }
 
     /** Waits for a deletion, and returns whether it skipped nothing. */

@@ -105,6 +105,10 @@ public final class ClusterByHand implements AutoCloseable {
                 .close();
     }
 
+    public List<MemberProcess> processes(String set) {
+        return sets.get(set);
+    }
+
     /** Stops all config servers. */
     public void stopConfigServers() {
         sets.get(CONFIG).forEach(MemberProcess::close);

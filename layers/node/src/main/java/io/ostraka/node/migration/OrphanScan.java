@@ -1,0 +1,80 @@
+package io.ostraka.node.migration;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.RecordWatch;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads contiguous orphans ahead of their deletion. Each new iterator reads from every level, which would cost more than a small
+ * batch of documents. Holds no snapshot between calls. Not thread-safe.
+ */
+@NullMarked
+public final class OrphanScan implements AutoCloseable {
+    private static final long BUFFER_BYTES = 8 << 20;
+    private static final int RECORD_OVERHEAD_BYTES = 128;
+
+    private final Views views;
+    private final CollectionEntry collection;
+    private final SequencedMap<RecordId, RawDocument> buffer = new LinkedHashMap<>();
+    private RecordSpan unread;
+    private RecordWatch watch;
+    private long bytesRead;
+    private boolean ended;
+
+    public OrphanScan(Views views, CollectionEntry collection, RecordSpan span) {
+        this.views = views;
+        this.collection = collection;
+        unread = span;
+        watch = views.watchRecords(collection);
+    }
+
+    /** Returns the next records without consuming them; none at the end. */
+    public List<RecordId> peek(int most) {
+        if (buffer.isEmpty() && !ended) {
+            refill();
+        }
+        return buffer.keySet().stream().limit(most).toList();
+    }
+
+    private void refill() {
+        watch.close();
+        watch = views.watchRecords(collection);
+        bytesRead = 0;
+        try (View view = views.open()) {
+            ended = unread.scan(view, (id, document) -> {
+                buffer.put(id, document);
+                bytesRead += (long) RECORD_OVERHEAD_BYTES + id.toByteArray().length + document.size();
+                return bytesRead < BUFFER_BYTES;
+            });
+        }
+        if (!ended) {
+            unread = unread.after(
+                    new RecordStore(collection.ident()).key(buffer.lastEntry().getKey()));
+        }
+    }
+
+    /** Returns the current version of a peeked record. The caller locked it before opening the snapshot. */
+    Optional<RawDocument> document(View view, RecordId id) {
+        return watch.hasChanged(id.number()) ? view.document(collection, id) : Optional.ofNullable(buffer.get(id));
+    }
+
+    public void consume(int records) {
+        for (int i = 0; i < records; i++) {
+            var _ = buffer.pollFirstEntry();
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}
