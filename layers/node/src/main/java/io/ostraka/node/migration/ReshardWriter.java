@@ -72,7 +72,7 @@ public final class ReshardWriter {
     }
 
     /**
-     * Inserts cloned documents, each of which arrives exactly once, and stores the progress document, in one proposal. It
+     * Inserts cloned documents and stores the progress document, in one proposal. It
      * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
      */
     public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
@@ -199,10 +199,12 @@ public final class ReshardWriter {
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
+            // After a donor's failover, the clone can meet a document again at the position of its updated shard key.
+            while (had.size() > 1) {
+                remove(had.removeLast());
+            }
             if (!had.isEmpty() && target.relocates(had.getFirst(), document)) {
-                RecordId previous = had.removeFirst();
-                changes.uncopy(
-                        target, previous, present(previous), parts.indexer().keys(target, present(previous)));
+                remove(had.removeFirst());
                 had.addFirst(insert(document, keys));
                 updated++;
             } else if (had.isEmpty()) {
@@ -231,12 +233,14 @@ public final class ReshardWriter {
         private void gone(RawCursor value) {
             KeyString id = target.collation().key(value);
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, value.value()));
-            for (RecordId record : had) {
-                RawDocument before = present(record);
-                changes.uncopy(target, record, before, parts.indexer().keys(target, before));
-                deleted++;
-            }
+            had.forEach(this::remove);
+            deleted += had.size();
             had.clear();
+        }
+
+        private void remove(RecordId record) {
+            RawDocument before = present(record);
+            changes.uncopy(target, record, before, parts.indexer().keys(target, before));
         }
 
         /** Finds this donor's records with an {@code _id}; rarely more than one. */

@@ -4,6 +4,7 @@ import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
@@ -11,6 +12,7 @@ import io.ostraka.sharding.mover.CloneBatchSize;
 import io.ostraka.sharding.mover.CloneLimit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +20,11 @@ import org.jspecify.annotations.NullMarked;
 /** The state of one resharding in the memory of a donor's primary. Thread-safe. */
 @NullMarked
 final class DonorOperation {
+    private static final long SCAN_STEP_BYTES = 4 << 20;
+    private static final long SCAN_WINDOW_BYTES = 16 << 20;
+
     private final ReshardPlan plan;
+    private final Optional<SharedScan> sharedScan;
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
     private final Map<ShardId, CatchUpBatchSize> catchUpSizes = new ConcurrentHashMap<>();
@@ -30,10 +36,23 @@ final class DonorOperation {
     private volatile long blockedAt = -1;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
 
-    DonorOperation(ReshardPlan plan) {
+    /** Creates the state. That of a trial lasts for one request, so it shares no scan. */
+    DonorOperation(ReshardPlan plan, boolean trial, Clock clock) {
         this.plan = plan;
         RoutingTable table = plan.table();
         plan.recipients().forEach(shard -> ranges.put(shard, table.rangesOf(shard)));
+        sharedScan = trial || ranges.size() == 1
+                ? Optional.empty()
+                : Optional.of(new SharedScan(
+                        ranges.keySet(),
+                        document -> table.ownerOf(plan.key().keyOf(document)),
+                        SCAN_STEP_BYTES,
+                        SCAN_WINDOW_BYTES,
+                        clock));
+    }
+
+    Optional<SharedScan> sharedScan() {
+        return sharedScan;
     }
 
     ReshardPlan plan() {

@@ -106,7 +106,7 @@ final class ReshardDonor implements AutoCloseable {
                         .orElseThrow(() ->
                                 HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
                 parts.counters().reshards(plan.namespace());
-                return new DonorOperation(plan);
+                return new DonorOperation(plan, /* trial= */ false, parts.clock());
             }
         });
     }

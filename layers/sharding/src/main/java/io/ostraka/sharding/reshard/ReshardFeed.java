@@ -3,7 +3,6 @@ package io.ostraka.sharding.reshard;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRanges;
@@ -11,6 +10,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.migration.RecordSpan;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.CatchUpLag;
@@ -19,8 +19,6 @@ import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
-import io.ostraka.storage.RecordScan;
-import io.ostraka.storage.RecordStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,11 +47,21 @@ final class ReshardFeed extends CopyFeed {
         ranges = donor.rangesOf(recipient);
     }
 
-    CloneBatch documents(Optional<BsonBinary> after) {
+    CloneBatch documents(Optional<BsonBinary> after, Operation operation) {
+        parts.views()
+                .catalog()
+                .find(donor.plan().uuid())
+                .flatMap(this::sharedScan)
+                .ifPresent(shared -> shared.awaitTurn(
+                        recipient,
+                        after.map(BsonBinary::getData).orElse(SharedScan.START),
+                        operation.deadline().atMost(MAX_POLL_MILLIS),
+                        operation));
         return cloneBatch(after, donor.batchSize(recipient));
     }
 
     CatchUpBatch changes(long after, int skip, Operation operation) {
+        donor.sharedScan().ifPresent(shared -> shared.remove(recipient));
         Deadline poll = operation
                 .deadline()
                 .atMost(
@@ -89,27 +97,21 @@ final class ReshardFeed extends CopyFeed {
     /** Scans in RecordId order. */
     @Override
     protected boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
-        boolean ownsAll = view.hasNoOrphans(collection);
-        var included = donor.cloneLimit().included(view, collection);
-        try (RecordScan records = new RecordScan(
-                view.store(),
-                new RecordStore(collection.ident()),
-                after.map(RecordId::of).orElse(RecordId.START))) {
-            for (int scanned = 0; scanned < parts.limits().rowsScanned(); scanned++) {
-                byte[] next = records.next();
-                if (next == null || included.endsAt(records.id())) {
-                    return true;
-                }
-                Optional<RawDocument> selected = Optional.of(RawDocument.of(next))
-                        .filter(document -> included.test(records.id())
-                                && (ownsAll || View.owns(collection, document))
-                                && isForRecipient(document));
-                if (!batch.add(records.id().toByteArray(), selected)) {
-                    break;
-                }
-            }
-            return false;
-        }
+        CloneSource source = new CloneSource(
+                view,
+                collection,
+                donor.cloneLimit().included(view, collection),
+                parts.limits().rowsScanned());
+        byte[] position = after.orElse(SharedScan.START);
+        return sharedScan(collection)
+                .map(shared -> shared.fill(recipient, position, source::readAll, batch::add))
+                .orElseGet(() -> source.readRanges(donor.plan().key(), ranges, position, batch::add));
+    }
+
+    /** Recipients whose documents are contiguous read only those, each at its own pace. */
+    private Optional<SharedScan> sharedScan(CollectionEntry collection) {
+        return donor.sharedScan()
+                .filter(_ -> !RecordSpan.isExact(collection, donor.plan().key()));
     }
 
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */

@@ -114,9 +114,12 @@ public final class Resharder implements AutoCloseable {
                                 .run(operation)
                                 .toBson()),
                 CommandSpec.internal(TrialBatchRequest.NAME, CommandRequirements.Kind.CONTROL, TrialBatchRequest::parse)
-                        .handleRaw((request, _) -> new ReshardFeed(
-                                        parts, new DonorOperation(request.plan()), request.to(), recipient.self())
-                                .documents(request.after())
+                        .handleRaw((request, operation) -> new ReshardFeed(
+                                        parts,
+                                        new DonorOperation(request.plan(), /* trial= */ true, parts.clock()),
+                                        request.to(),
+                                        recipient.self())
+                                .documents(request.after(), operation)
                                 .toRaw()),
                 step(
                         ReshardReceiveRequest.NAME,
@@ -164,8 +167,8 @@ public final class Resharder implements AutoCloseable {
                                 .toRaw()),
                 CommandSpec.internal(
                                 ReshardPageRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardPageRequest::parse)
-                        .handleRaw((request, _) -> reader(request.plan(), request.to())
-                                .documents(request.after())
+                        .handleRaw((request, operation) -> reader(request.plan(), request.to())
+                                .documents(request.after(), operation)
                                 .toRaw()),
                 CommandSpec.internal(
                                 ReshardRowsRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardRowsRequest::parse)

@@ -1,0 +1,73 @@
+package io.ostraka.sharding.reshard;
+
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.KeyRanges;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.migration.RecordSpan;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.mover.CloneLimit;
+import io.ostraka.storage.RecordStore;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the documents that a resharding clones from one snapshot, in record order and without filling the caches. */
+@NullMarked
+final class CloneSource {
+    private final View view;
+    private final CollectionEntry collection;
+    private final CloneLimit.Bounds limit;
+    private final RecordStore records;
+    private final boolean ownsAll;
+    private final int maxRecords;
+    private int examined;
+    private boolean pastLimit;
+
+    /** Creates a source whose reads examine at most {@code maxRecords} each. */
+    CloneSource(View view, CollectionEntry collection, CloneLimit.Bounds limit, int maxRecords) {
+        this.view = view;
+        this.collection = collection;
+        this.limit = limit;
+        this.maxRecords = maxRecords;
+        records = new RecordStore(collection.ident());
+        ownsAll = view.hasNoOrphans(collection);
+    }
+
+    /** Reads the whole collection, as a {@link SharedScan.Source}. */
+    boolean readAll(byte[] after, SharedScan.Visitor visitor) {
+        examined = 0;
+        return read(new RecordSpan(records.start(), records.end()), after, visitor);
+    }
+
+    /** Reads like {@link #readAll}, but only some ranges of a key. It seeks to them if the records are in that order. */
+    boolean readRanges(ShardKey key, KeyRanges ranges, byte[] after, SharedScan.Visitor visitor) {
+        if (!RecordSpan.isExact(collection, key)) {
+            return readAll(
+                    after,
+                    (position, document) ->
+                            visitor.visit(position, document.filter(found -> ranges.contains(key.keyOf(found)))));
+        }
+        examined = 0;
+        for (KeyRange range : ranges.asList()) {
+            if (Arrays.compareUnsigned(after, range.max()) < 0
+                    && !read(RecordSpan.within(collection, key, range).orElseThrow(), after, visitor)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean read(RecordSpan span, byte[] after, SharedScan.Visitor visitor) {
+        RecordSpan rest = after.length == 0 ? span : span.after(records.key(RecordId.of(after)));
+        boolean ended = rest.scan(view, (id, document) -> {
+            pastLimit = limit.endsAt(id);
+            boolean cloned = limit.test(id) && (ownsAll || View.owns(collection, document));
+            return !pastLimit
+                    && visitor.visit(id.toByteArray(), cloned ? Optional.of(document) : Optional.empty())
+                    && ++examined < maxRecords;
+        });
+        return ended || pastLimit;
+    }
+}
