@@ -1,5 +1,7 @@
 package io.ostraka.storage;
 
+import java.util.stream.Stream;
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -43,7 +45,63 @@ public final class Batch implements AutoCloseable {
 
     private boolean deletesRanges;
 
-    Batch() {}
+    private final Engine engine;
+
+    /** No other write of the batch affects the records of these tables, so they can be ingested first. */
+    private List<RecordTable> tables = List.of();
+
+    Batch(Engine engine) {
+        this.engine = engine;
+    }
+
+    /** Puts the records of a table. Throws IllegalArgumentException if it is damaged. */
+    public void ingest(RecordTable table) {
+        if (RecordTable.checksumOf(table.bytes()) != table.checksum()) {
+            throw new IllegalArgumentException("The table file of records " + table.numbers().first() + " to " + table.numbers().last() + " does not match its checksum");
+        }
+        addTable(table);
+        if (writes(Family.RECORDS).stream().anyMatch(write -> affects(write, table))) {
+            unpack(table::equals);
+        }
+    }
+
+    private static boolean affects(Write write, RecordTable table) {
+        return write.kind() == Kind.DELETE_RANGE
+                ? Arrays.compareUnsigned(write.key(), table.lastKey()) <= 0 && Arrays.compareUnsigned(write.value(), table.firstKey()) > 0
+                : table.contains(write.key());
+    }
+
+    /** Replaces tables with ordinary puts, which keep their order among the other writes. */
+    private void unpack(Predicate<RecordTable> selected) {
+        List<RecordTable> all = takeTables();
+        List<RecordTable> remaining = new ArrayList<>();
+        for (RecordTable table : all) {
+            if (selected.test(table)) {
+                var _ = engine.withStore("read a table file", store -> {
+                    store.staging().unpack(store.staging().stage(table), (key, value) -> put(Family.RECORDS, key, value));
+                    return true;
+                });
+            } else {
+                remaining.add(table);
+            }
+        }
+        tables = remaining;
+    }
+
+    void addTable(RecordTable table) {
+        tables = Stream.concat(tables.stream(), Stream.of(table)).toList();
+    }
+
+    List<RecordTable> takeTables() {
+        List<RecordTable> taken = tables;
+        tables = List.of();
+        return taken;
+    }
+
+    /** After the write, returns the tables that were ingested as files. */
+    List<RecordTable> tables() {
+        return tables;
+    }
 
     public void put(Family family, byte[] key, byte[] value) {
         put(family, key, value, 0, value.length);
@@ -77,6 +135,7 @@ public final class Batch implements AutoCloseable {
 
     /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
     public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
+if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> table.contains(key)); }
         if (latest.putIfAbsent(family, new HashMap<>()) == null) {
             writes(family).forEach(write -> index(family, write));
         }
@@ -97,10 +156,11 @@ public final class Batch implements AutoCloseable {
     }
 
     public boolean isEmpty() {
-        return writes.isEmpty();
+        return writes.isEmpty() && tables.isEmpty();
     }
 
     private void add(Family family, Write write) {
+if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> affects(write, table)); }
         index(family, write);
         writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
         bytes += (long) FRAMING_BYTES + write.key().length + write.size();
@@ -142,6 +202,6 @@ public final class Batch implements AutoCloseable {
     @Override
     public void close() {
         writes.clear();
-        latest.clear();
+        latest.clear(); tables = List.of();
     }
 }

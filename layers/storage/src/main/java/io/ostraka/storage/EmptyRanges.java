@@ -133,6 +133,12 @@ final class EmptyRanges {
         return null;
     }
 
+    /** Discards the ranges of an ident that gains unknown keys at {@code sequence}. */
+    synchronized void forget(int ident, long sequence) {
+        newest = sequence;
+        watches.remove(ident);
+    }
+
     /** Shrinks the ranges that a batch is about to write into. */
     synchronized void beforeWrite(List<Batch.Write> writes, long sequence) {
         int previous = -1;

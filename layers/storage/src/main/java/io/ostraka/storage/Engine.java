@@ -124,7 +124,7 @@ public final class Engine implements AutoCloseable {
     }
 
     public Batch batch() {
-        return new Batch();
+        return new Batch(this);
     }
 
     /**
@@ -159,8 +159,7 @@ public final class Engine implements AutoCloseable {
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             files.wrote(batch.sizeBytes());
-            return sequence;
-        } catch (RocksDBException e) {
+files.ingested(batch.tables().size()); return sequence; } catch (RocksDBException | IOException e) {
             throw fail("Cannot write to the store in " + folder, e);
         } finally {
             use.readLock().unlock();

@@ -1,5 +1,8 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import java.util.SortedMap;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Volume;
@@ -37,6 +40,7 @@ public final class StoreFiles {
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
+private final AtomicLong ingestedTables = new AtomicLong();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final TableSizes tableSizes = new TableSizes();
@@ -206,6 +210,43 @@ public final class StoreFiles {
     public long processFlushBytes() {
         var _ = flushBytes(); // The other stores refresh their own estimates.
         return stores.stream().mapToLong(store -> store.writtenSinceFlush.get()).sum();
+    }
+
+    /**
+     * Writes and verifies a table for {@link Batch#ingest}, without changing the store. Returns empty while the files are frozen.
+     *
+     * @param records one for each of the numbers
+     */
+    public Optional<RecordTable> buildTable(int ident, RecordNumbers numbers, SortedMap<RecordId, RawDocument> records) {
+        manualWork.readLock().lock();
+        try {
+            return frozen ? Optional.empty() : Optional.of(engine.withStore("write a table file", store -> store.staging().build(ident, numbers, records)));
+        } finally {
+            manualWork.readLock().unlock();
+        }
+    }
+
+    /** Returns the number of tables ingested since the store opened. */
+    public long ingestedTables() {
+        return ingestedTables.get();
+    }
+
+    void ingested(int tables) {
+        ingestedTables.addAndGet(tables);
+    }
+
+    /** Runs a compaction that is too short to need canceling. Throws OutOfDiskSpace if its output may not fit. */
+    void rewrite(long outputBytes, Engine.NativeCall<?> compaction) {
+        compactingBytes.addAndGet(outputBytes);
+        manualWork.readLock().lock();
+        try {
+            checkNotFrozen("compact");
+            checkRoomToCompact(freeBytes() - engine.compactionGuard().reservedBytes());
+            var _ = engine.withStore("merge table files", compaction);
+        } finally {
+            manualWork.readLock().unlock();
+            compactingBytes.addAndGet(-outputBytes);
+        }
     }
 
     void wrote(long bytes) {

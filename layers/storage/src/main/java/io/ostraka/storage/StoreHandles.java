@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import org.rocksdb.Options;
 import io.ostraka.core.file.Volume;
 import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
@@ -32,7 +33,7 @@ record StoreHandles(
         IndexCompaction indexCompaction,
         CompactionGuard compactionGuard,
         BatchEncoder encoder,
-        SharedSnapshots snapshots,
+        SharedSnapshots snapshots, TableStaging staging,
         StoreStatistics statistics) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
@@ -40,7 +41,17 @@ record StoreHandles(
     static final long MAX_COMPACTION_BYTES = 1L << 30;
 
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
-    synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException {
+    synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException, IOException {
+        for (RecordTable table : batch.takeTables()) {
+            // Readers share this snapshot until the batch is written, so none sees the file without it.
+            snapshots.acquire().release();
+            if (TableIngestion.apply(this, table, batch)) {
+                batch.addTable(table);
+                long visible = database.getLatestSequenceNumber();
+                cache.evict(table.ident(), table.numbers(), visible);
+                Objects.requireNonNull(emptyRanges.get(Family.RECORDS)).forget(table.ident(), visible);
+            }
+        }
         boolean written = false;
         long sequence = database.getLatestSequenceNumber() + 1;
         // No snapshot sees the cached records until the write has advanced the sequence number.
@@ -98,10 +109,14 @@ record StoreHandles(
             options.add(own);
             families.add(new ColumnFamilyDescriptor(family.label(), own));
         }
-        List<ColumnFamilyHandle> all = new ArrayList<>();
+        ColumnFamilyOptions recordOptions = StoreOptions.family(Family.RECORDS, resources);
+options.add(recordOptions);
+TableStaging staging = new TableStaging(folder, new Options(databaseOptions, recordOptions));
+options.add(staging);
+List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
             Files.createDirectories(folder);
-            StoreIntegrity.check(folder);
+            StoreIntegrity.check(folder); staging.deleteLeftovers();
             CompactionGuard guard = new CompactionGuard(folder, limits);
             families.forEach(family -> family.getOptions().setDisableAutoCompactions(guard.isPaused()));
             RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
@@ -111,7 +126,7 @@ record StoreHandles(
             }
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());
-                StoreIntegrity.recordOpen(folder, store);
+                StoreIntegrity.recordOpen(folder, store); TableIngestion.rollBack(store, Objects.requireNonNull(handles.get(Family.META)), Objects.requireNonNull(handles.get(Family.RECORDS)));
             } catch (RocksDBException | IOException e) {
                 all.forEach(ColumnFamilyHandle::close);
                 store.close();
@@ -128,7 +143,7 @@ record StoreHandles(
                     new IndexCompaction(),
                     guard,
                     new BatchEncoder(),
-                    new SharedSnapshots(store),
+                    new SharedSnapshots(store), staging,
                     statistics);
             if (guard.isPaused()) {
                 // Replaying a long log must not wait for the periodic check.
