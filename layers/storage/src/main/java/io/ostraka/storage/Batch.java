@@ -1,7 +1,5 @@
 package io.ostraka.storage;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,8 @@ public final class Batch implements AutoCloseable {
     /** Puts the records of a table. Throws IllegalArgumentException if it is damaged. */
     public void ingest(RecordTable table) {
         if (RecordTable.checksumOf(table.bytes()) != table.checksum()) {
-            throw new IllegalArgumentException("The table file of records " + table.numbers().first() + " to " + table.numbers().last() + " does not match its checksum");
+            throw new IllegalArgumentException("The table file of records "
+                    + table.numbers().first() + " to " + table.numbers().last() + " does not match its checksum");
         }
         addTable(table);
         if (writes(Family.RECORDS).stream().anyMatch(write -> affects(write, table))) {
@@ -66,8 +67,10 @@ public final class Batch implements AutoCloseable {
     }
 
     private static boolean affects(Write write, RecordTable table) {
-        return write.kind() == Kind.DELETE_RANGE
-                ? Arrays.compareUnsigned(write.key(), table.lastKey()) <= 0 && Arrays.compareUnsigned(write.value(), table.firstKey()) > 0
+        boolean isRange = write.kind() != Kind.PUT && write.size() > 0;
+        return isRange
+                ? Arrays.compareUnsigned(write.key(), table.lastKey()) <= 0
+                        && Arrays.compareUnsigned(write.value(), table.firstKey()) > 0
                 : table.contains(write.key());
     }
 
@@ -78,7 +81,8 @@ public final class Batch implements AutoCloseable {
         for (RecordTable table : all) {
             if (selected.test(table)) {
                 var _ = engine.withStore("read a table file", store -> {
-                    store.staging().unpack(store.staging().stage(table), (key, value) -> put(Family.RECORDS, key, value));
+                    store.staging()
+                            .unpack(store.staging().stage(table), (key, value) -> put(Family.RECORDS, key, value));
                     return true;
                 });
             } else {
@@ -135,7 +139,9 @@ public final class Batch implements AutoCloseable {
 
     /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
     public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
-if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> table.contains(key)); }
+        if (family == Family.RECORDS && !tables.isEmpty()) {
+            unpack(table -> table.contains(key));
+        }
         if (latest.putIfAbsent(family, new HashMap<>()) == null) {
             writes(family).forEach(write -> index(family, write));
         }
@@ -160,7 +166,9 @@ if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> table.conta
     }
 
     private void add(Family family, Write write) {
-if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> affects(write, table)); }
+        if (family == Family.RECORDS && !tables.isEmpty()) {
+            unpack(table -> affects(write, table));
+        }
         index(family, write);
         writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
         bytes += (long) FRAMING_BYTES + write.key().length + write.size();
@@ -202,6 +210,7 @@ if (family == Family.RECORDS && !tables.isEmpty()) { unpack(table -> affects(wri
     @Override
     public void close() {
         writes.clear();
-        latest.clear(); tables = List.of();
+        latest.clear();
+        tables = List.of();
     }
 }

@@ -159,7 +159,9 @@ public final class Engine implements AutoCloseable {
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             files.wrote(batch.sizeBytes());
-files.ingested(batch.tables().size()); return sequence; } catch (RocksDBException | IOException e) {
+            files.ingested(batch.tables().size());
+            return sequence;
+        } catch (RocksDBException | IOException e) {
             throw fail("Cannot write to the store in " + folder, e);
         } finally {
             use.readLock().unlock();

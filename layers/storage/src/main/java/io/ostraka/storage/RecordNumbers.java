@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
+
 /** A block of consecutive record numbers. Both ends are inclusive. */
 @NullMarked
 public record RecordNumbers(long first, long last) {

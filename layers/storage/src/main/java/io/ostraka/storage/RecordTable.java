@@ -1,9 +1,10 @@
 package io.ostraka.storage;
 
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.NullMarked;
-import java.util.zip.CRC32C;
 import io.ostraka.core.key.RecordId;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A sorted table file of new records of one collection. Their numbers are consecutive, and no other record has had them.
  *
@@ -12,7 +13,8 @@ import io.ostraka.core.key.RecordId;
  * @param bytes the file; readers must not move its position
  */
 @NullMarked
-public record RecordTable(int ident, RecordNumbers numbers, RecordId lowest, RecordId highest, int checksum, ByteBuffer bytes) {
+public record RecordTable(
+        int ident, RecordNumbers numbers, RecordId lowest, RecordId highest, int checksum, ByteBuffer bytes) {
     static int checksumOf(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate());
@@ -32,6 +34,7 @@ public record RecordTable(int ident, RecordNumbers numbers, RecordId lowest, Rec
     }
 
     boolean contains(byte[] recordKey) {
-        return Keys.getInt(recordKey, 0) == ident && numbers.contains(RecordStore.recordId(recordKey).number());
+        return Keys.getInt(recordKey, 0) == ident
+                && numbers.contains(RecordStore.recordId(recordKey).number());
     }
 }

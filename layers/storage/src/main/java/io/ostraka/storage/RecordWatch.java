@@ -1,8 +1,8 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.key.RecordId;
-import java.util.stream.LongStream;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,7 +28,12 @@ public final class RecordWatch implements AutoCloseable {
 
     /** Called after the batch is visible. */
     synchronized void wrote(Batch batch) {
-for (RecordTable table : batch.tables()) { if (table.ident() == ident) { LongStream.rangeClosed(table.numbers().first(), table.numbers().last()).forEach(changed::add); } }
+        for (RecordTable table : batch.tables()) {
+            if (table.ident() == ident) {
+                LongStream.rangeClosed(table.numbers().first(), table.numbers().last())
+                        .forEach(changed::add);
+            }
+        }
         for (Batch.Write write : batch.writes(Family.RECORDS)) {
             if (write.key().length >= Integer.BYTES && Keys.getInt(write.key(), 0) == ident) {
                 if (write.kind() == Batch.Kind.DELETE_RANGE) {

@@ -1,17 +1,18 @@
 package io.ostraka.storage;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.rocksdb.RocksDBException;
-import java.util.Deque;
-import org.rocksdb.SstFileMetaData;
-import org.rocksdb.LevelMetaData;
-import org.rocksdb.CompressionType;
-import java.util.ArrayDeque;
 import org.rocksdb.CompactionOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.LevelMetaData;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Merges adjacent small tables of records. Ingested files overlap nothing, so RocksDB may never compact them, and each table slows
  * every flush and ingestion a little. Not thread-safe.
@@ -47,8 +48,14 @@ public final class SmallTableMerger {
         // Listing the tables holds RocksDB's mutex, so it waits for a number of ingestions.
         if (planned.isEmpty() && engine.files().ingestedTables() >= nextPlanAt) {
             nextPlanAt = engine.files().ingestedTables() + tolerated / MIN_RUN;
-            engine.withStore("list the table files", store -> store.database().getColumnFamilyMetaData(store.handle(Family.RECORDS)))
-                    .levels().stream().filter(level -> level.level() > 0).forEach(this::plan);
+            engine
+                    .withStore(
+                            "list the table files",
+                            store -> store.database().getColumnFamilyMetaData(store.handle(Family.RECORDS)))
+                    .levels()
+                    .stream()
+                    .filter(level -> level.level() > 0)
+                    .forEach(this::plan);
             if (planned.stream().mapToInt(run -> run.files().size()).sum() <= tolerated) {
                 planned.clear();
             }
@@ -70,7 +77,12 @@ public final class SmallTableMerger {
                 bytes += files.get(end++).size();
             }
             if (end - start >= MIN_RUN) {
-                planned.add(new Run(level.level(), files.subList(start, end).stream().map(SstFileMetaData::fileName).toList(), bytes));
+                planned.add(new Run(
+                        level.level(),
+                        files.subList(start, end).stream()
+                                .map(SstFileMetaData::fileName)
+                                .toList(),
+                        bytes));
             }
             start = Math.max(end, start + 1);
         }
@@ -82,7 +94,9 @@ public final class SmallTableMerger {
             store.database().compactFiles(options, store.handle(Family.RECORDS), run.files(), run.level(), 0, null);
             return true;
         } catch (RocksDBException e) {
-            Status.Code code = e.getStatus() == null ? Status.Code.Undefined : e.getStatus().getCode();
+            Status.Code code = e.getStatus() == null
+                    ? Status.Code.Undefined
+                    : e.getStatus().getCode();
             if (code != Status.Code.Aborted && code != Status.Code.InvalidArgument) {
                 throw e;
             }

@@ -1,11 +1,10 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.RecordId;
-import java.util.SortedMap;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Volume;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.files.StoreIntegrity;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,7 +40,7 @@ public final class StoreFiles {
 
     private final AtomicLong writtenSinceFlush = new AtomicLong();
     private final AtomicLong compactingBytes = new AtomicLong();
-private final AtomicLong ingestedTables = new AtomicLong();
+    private final AtomicLong ingestedTables = new AtomicLong();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final TableSizes tableSizes = new TableSizes();
@@ -52,6 +52,7 @@ private final AtomicLong ingestedTables = new AtomicLong();
     private volatile boolean freezeRequested;
     private volatile boolean frozen;
     private volatile long largestFamilyBytes;
+    private volatile long minTableBytes = 1 << 20;
 
     StoreFiles(Engine engine, Set<StoreFiles> stores) {
         this.stores = stores;
@@ -217,13 +218,27 @@ private final AtomicLong ingestedTables = new AtomicLong();
      *
      * @param records one for each of the numbers
      */
-    public Optional<RecordTable> buildTable(int ident, RecordNumbers numbers, SortedMap<RecordId, RawDocument> records) {
+    public Optional<RecordTable> buildTable(
+            int ident, RecordNumbers numbers, SortedMap<RecordId, RawDocument> records) {
         manualWork.readLock().lock();
         try {
-            return frozen ? Optional.empty() : Optional.of(engine.withStore("write a table file", store -> store.staging().build(ident, numbers, records)));
+            return frozen
+                    ? Optional.empty()
+                    : Optional.of(engine.withStore(
+                            "write a table file", store -> store.staging().build(ident, numbers, records)));
         } finally {
             manualWork.readLock().unlock();
         }
+    }
+
+    /** Returns the size of records from which a table is worth its disk syncs. */
+    public long minTableBytes() {
+        return minTableBytes;
+    }
+
+    /** Lets tests with little data use tables. */
+    public void setMinTableBytes(long bytes) {
+        minTableBytes = bytes;
     }
 
     /** Returns the number of tables ingested since the store opened. */

@@ -1,6 +1,5 @@
 package io.ostraka.storage;
 
-import org.rocksdb.Options;
 import io.ostraka.core.file.Volume;
 import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -33,7 +33,8 @@ record StoreHandles(
         IndexCompaction indexCompaction,
         CompactionGuard compactionGuard,
         BatchEncoder encoder,
-        SharedSnapshots snapshots, TableStaging staging,
+        SharedSnapshots snapshots,
+        TableStaging staging,
         StoreStatistics statistics) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
@@ -110,13 +111,14 @@ record StoreHandles(
             families.add(new ColumnFamilyDescriptor(family.label(), own));
         }
         ColumnFamilyOptions recordOptions = StoreOptions.family(Family.RECORDS, resources);
-options.add(recordOptions);
-TableStaging staging = new TableStaging(folder, new Options(databaseOptions, recordOptions));
-options.add(staging);
-List<ColumnFamilyHandle> all = new ArrayList<>();
+        options.add(recordOptions);
+        TableStaging staging = new TableStaging(folder, new Options(databaseOptions, recordOptions));
+        options.add(staging);
+        List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
             Files.createDirectories(folder);
-            StoreIntegrity.check(folder); staging.deleteLeftovers();
+            StoreIntegrity.check(folder);
+            staging.deleteLeftovers();
             CompactionGuard guard = new CompactionGuard(folder, limits);
             families.forEach(family -> family.getOptions().setDisableAutoCompactions(guard.isPaused()));
             RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
@@ -126,7 +128,11 @@ List<ColumnFamilyHandle> all = new ArrayList<>();
             }
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());
-                StoreIntegrity.recordOpen(folder, store); TableIngestion.rollBack(store, Objects.requireNonNull(handles.get(Family.META)), Objects.requireNonNull(handles.get(Family.RECORDS)));
+                StoreIntegrity.recordOpen(folder, store);
+                TableIngestion.rollBack(
+                        store,
+                        Objects.requireNonNull(handles.get(Family.META)),
+                        Objects.requireNonNull(handles.get(Family.RECORDS)));
             } catch (RocksDBException | IOException e) {
                 all.forEach(ColumnFamilyHandle::close);
                 store.close();
@@ -143,7 +149,8 @@ List<ColumnFamilyHandle> all = new ArrayList<>();
                     new IndexCompaction(),
                     guard,
                     new BatchEncoder(),
-                    new SharedSnapshots(store), staging,
+                    new SharedSnapshots(store),
+                    staging,
                     statistics);
             if (guard.isPaused()) {
                 // Replaying a long log must not wait for the periodic check.

@@ -1,23 +1,24 @@
 package io.ostraka.storage;
 
-import org.rocksdb.ColumnFamilyHandle;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SizeApproximationFlag;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Range;
+import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
-import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
-import org.rocksdb.ReadOptions;
+
 /**
  * Makes the ingestion of a {@link RecordTable} atomic with its batch. The file is durable at once, but the batch only after the
  * next flush. A marker is therefore synced before the file, and deleted by the batch. A store or checkpoint that opens with a
@@ -48,16 +49,23 @@ final class TableIngestion {
         int level0 = Integer.parseInt(store.database().getProperty(records, "rocksdb.num-files-at-level0"));
         try (Slice first = new Slice(table.firstKey());
                 Slice last = new Slice(table.lastKey())) {
-            long[] spanned = store.database().getApproximateSizes(records, List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES);
+            long[] spanned = store.database()
+                    .getApproximateSizes(records, List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES);
             return level0 < IndexCompaction.BULK_LEVEL_0_FILES && spanned[0] <= MAX_SPANNED_BYTES;
         }
     }
 
     /** Returns false if the file overlaps a memtable, whose flush would stall the caller. */
-    private static boolean ingest(StoreHandles store, RecordTable table, Path file, Batch batch) throws RocksDBException {
+    private static boolean ingest(StoreHandles store, RecordTable table, Path file, Batch batch)
+            throws RocksDBException {
         byte[] marker = join(new byte[] {MARKER}, table.firstKey());
         try (WriteOptions synced = new WriteOptions().setSync(true)) {
-            store.database().put(store.handle(Family.META), synced, marker, join(table.numbers().encode(), table.lastKey()));
+            store.database()
+                    .put(
+                            store.handle(Family.META),
+                            synced,
+                            marker,
+                            join(table.numbers().encode(), table.lastKey()));
         }
         batch.delete(Family.META, marker);
         try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
@@ -73,7 +81,8 @@ final class TableIngestion {
     }
 
     /** Deletes the records of the files whose batches were lost. Must precede all reads and writes. */
-    static void rollBack(RocksDB database, ColumnFamilyHandle meta, ColumnFamilyHandle records) throws RocksDBException {
+    static void rollBack(RocksDB database, ColumnFamilyHandle meta, ColumnFamilyHandle records)
+            throws RocksDBException {
         try (Slice end = new Slice(new byte[] {MARKER + 1});
                 ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
                 RocksIterator markers = database.newIterator(meta, bounded);
@@ -83,7 +92,9 @@ final class TableIngestion {
                         RocksIterator stored = database.newIterator(records)) {
                     RecordNumbers numbers = RecordNumbers.decode(markers.value());
                     byte[] last = tail(markers.value(), RecordNumbers.BYTES);
-                    for (stored.seek(tail(markers.key(), 1)); stored.isValid() && Arrays.compareUnsigned(stored.key(), last) <= 0; stored.next()) {
+                    for (stored.seek(tail(markers.key(), 1));
+                            stored.isValid() && Arrays.compareUnsigned(stored.key(), last) <= 0;
+                            stored.next()) {
                         if (numbers.contains(RecordStore.recordId(stored.key()).number())) {
                             deletions.delete(records, stored.key());
                         }
@@ -98,7 +109,10 @@ final class TableIngestion {
     }
 
     private static byte[] join(byte[] head, byte[] tail) {
-        return ByteBuffer.allocate(head.length + tail.length).put(head).put(tail).array();
+        return ByteBuffer.allocate(head.length + tail.length)
+                .put(head)
+                .put(tail)
+                .array();
     }
 
     private static byte[] tail(byte[] bytes, int from) {

@@ -1,30 +1,31 @@
 package io.ostraka.storage;
 
-import java.nio.file.Files;
-import org.jspecify.annotations.NullMarked;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.files.TableFiles;
-import java.util.concurrent.atomic.AtomicLong;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.function.BiConsumer;
-import org.rocksdb.RocksDBException;
-import java.io.IOException;
-import org.rocksdb.SstFileReader;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import java.io.OutputStream;
-import io.ostraka.core.file.Directories;
-import org.jspecify.annotations.Nullable;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.RecordId;
-import org.rocksdb.Options;
-import org.rocksdb.EnvOptions;
-import org.rocksdb.SstFileWriter;
-import org.rocksdb.SstFileReaderIterator;
-import org.rocksdb.ReadOptions;
 import java.util.SortedMap;
-import java.io.DataInputStream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.SstFileWriter;
+
 /** Converts between records, {@link RecordTable}s and the temporary files that RocksDB reads them from. Thread-safe. */
 @NullMarked
 final class TableStaging implements AutoCloseable {
@@ -57,20 +58,24 @@ final class TableStaging implements AutoCloseable {
         return directory.resolve("ingest-" + names.incrementAndGet() + ".tmp");
     }
 
-    RecordTable build(int ident, RecordNumbers numbers, SortedMap<RecordId, RawDocument> records) throws RocksDBException, IOException {
+    RecordTable build(int ident, RecordNumbers numbers, SortedMap<RecordId, RawDocument> records)
+            throws RocksDBException, IOException {
         Path file = newFile();
         try {
             try (EnvOptions environment = new EnvOptions();
                     SstFileWriter writer = new SstFileWriter(environment, options)) {
                 writer.open(file.toString());
                 for (Map.Entry<RecordId, RawDocument> record : records.entrySet()) {
-                    writer.put(new RecordStore(ident).key(record.getKey()), record.getValue().toByteArray());
+                    writer.put(
+                            new RecordStore(ident).key(record.getKey()),
+                            record.getValue().toByteArray());
                 }
                 writer.finish();
             }
             ByteBuffer bytes = read(file);
             TableFiles.verifyUnmapped(file);
-            RecordTable table = new RecordTable(ident, numbers, records.firstKey(), records.lastKey(), RecordTable.checksumOf(bytes), bytes);
+            RecordTable table = new RecordTable(
+                    ident, numbers, records.firstKey(), records.lastKey(), RecordTable.checksumOf(bytes), bytes);
             delete(keep(table, file));
             return table;
         } catch (RocksDBException | IOException | RuntimeException e) {

@@ -49,6 +49,8 @@ public enum DataFormat {
     ORDERED_RECORDS(7),
     /** The balancer can give a shard several migrations at once. */
     CONCURRENT_MIGRATIONS(7),
+    /** A proposal can carry records as a table file, and their oplog entries then omit the documents. */
+    INGESTED_TABLES(7),
     /** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */

@@ -128,6 +128,7 @@ final class Applier {
                     stamp(put, visibleTime);
                     commitTime = Optional.of(visibleTime);
                 }
+                case Change.Ingest(var table) -> data.ingest(table);
                 case Change.PutEntry put -> data.putEntry(put);
                 case Change.DeleteEntry delete -> data.deleteEntry(delete);
                 case Change.Count count -> data.count(count);

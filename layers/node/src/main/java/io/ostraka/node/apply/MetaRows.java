@@ -95,6 +95,10 @@ public final class MetaRows {
         return key('g', ident);
     }
 
+    static byte[] ingestedKey(int ident) {
+        return key('t', ident);
+    }
+
     private static byte[] key(char kind, int ident) {
         byte[] key = new byte[5];
         key[0] = (byte) kind;

@@ -12,12 +12,14 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordNumbers;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.undo.UndoReader;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /** A member's data and catalog at a past cluster time, derived from a later snapshot and its undo records. */
@@ -57,7 +59,7 @@ public record PastState(ReadView store, AppliedState state) {
                         Optional<CollectionEntry> collection =
                                 catalog.byIdent(ident).or(() -> catalog.byIndex(ident));
                         collection.ifPresent(entry -> PurgeHorizon.check(snapshot, entry, time));
-                        return lastRecord(undo, collection);
+                        return collection.flatMap(entry -> addedLater(undo, entry.ident()));
                     }),
                     new AppliedState(now.position(), time, catalog, prepared));
         });
@@ -102,13 +104,26 @@ public record PastState(ReadView store, AppliedState state) {
         return past;
     }
 
-    /** Every proposal that writes a record also writes its collection's counters. */
-    private static long lastRecord(UndoReader undo, Optional<CollectionEntry> collection) {
-        return collection
-                .map(entry -> MetaRows.totalsKey(entry.ident()))
-                .filter(key -> undo.changed(Family.META, key))
-                .map(key -> Totals.lastRecord(Objects.requireNonNull(undo.get(Family.META, key)))
-                        .orElseThrow())
-                .orElse(UndoReader.UNCHANGED);
+    /** Returns empty if a collection is unchanged: every proposal that writes a record also writes the counters. */
+    private static Optional<LongPredicate> addedLater(UndoReader undo, int collection) {
+        byte[] counters = MetaRows.totalsKey(collection);
+        if (!undo.changed(Family.META, counters)) {
+            return Optional.empty();
+        }
+        long highest = Totals.lastRecord(Objects.requireNonNull(undo.get(Family.META, counters)))
+                .orElseThrow();
+        // Only the few tables that were in flight at the time have lower numbers.
+        RecordNumbers[] ingested = undo.laterVersions(Family.META, MetaRows.ingestedKey(collection)).stream()
+                .map(RecordNumbers::decode)
+                .filter(numbers -> numbers.first() <= highest)
+                .toArray(RecordNumbers[]::new);
+        return Optional.of(number -> {
+            for (RecordNumbers numbers : ingested) {
+                if (numbers.contains(number)) {
+                    return true;
+                }
+            }
+            return number > highest;
+        });
     }
 }

@@ -11,6 +11,7 @@ import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.RecordTable;
 import io.ostraka.storage.StoredKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,6 +117,24 @@ final class VersionedBatch {
         } else {
             batch.put(Family.RECORDS, key, document.array(), document.offset(), document.size());
         }
+    }
+
+    /** Puts a table's records. If an insert with a higher number committed first, one undo record hides them all. */
+    void ingest(RecordTable table) {
+        Counters now = touch(table.ident());
+        if (table.numbers().first() <= now.lastRecord()) {
+            undo.add(
+                    Family.META,
+                    new StoredKey(MetaRows.ingestedKey(table.ident())),
+                    appliedTime,
+                    table.numbers()::encode,
+                    null);
+        }
+        counters.put(
+                table.ident(),
+                new Counters(
+                        now.totals(), Math.max(now.lastRecord(), table.numbers().last()), now.deletedBytes()));
+        batch.ingest(table);
     }
 
     void putEntry(Change.PutEntry put) {

@@ -1,6 +1,5 @@
 package io.ostraka.node.backup;
 
-import io.ostraka.core.check.Check;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
@@ -73,8 +72,9 @@ public final class BackupCheckpoints {
             Map<UUID, Entry> files = new LinkedHashMap<>();
             for (Path file : Directories.list(directory, ".*")) {
                 UUID id = TableFiles.isTable(file.toString()) ? TableFiles.identity(file) : ids.uuid();
-                Check.that(
-                        files.put(id, new Entry(id, file, Files.size(file))) == null, "table files have distinct IDs");
+                // A table that was rolled back and ingested again can exist twice.
+                id = files.containsKey(id) ? ids.uuid() : id;
+                files.put(id, new Entry(id, file, Files.size(file)));
             }
             open.put(lease, new Checkpoint(directory, files, new AtomicLong(clock.nanos())));
             return List.copyOf(files.values());

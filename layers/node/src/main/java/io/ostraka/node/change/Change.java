@@ -6,6 +6,7 @@ import io.ostraka.core.check.Check;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.storage.RecordTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -116,6 +117,12 @@ public sealed interface Change {
             return all.equals(DocumentSum.NONE) && unowned.equals(DocumentSum.NONE);
         }
     }
+
+    /**
+     * Puts the new records of a table file. Their index entries precede it, and the proposal writes no other record of the
+     * collection. Requires data format 7.
+     */
+    record Ingest(RecordTable table) implements Change {}
 
     record OfCatalog(CatalogChange change) implements Change {}
 

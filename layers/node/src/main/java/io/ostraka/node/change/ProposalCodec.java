@@ -4,6 +4,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.storage.RecordNumbers;
+import io.ostraka.storage.RecordTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class ProposalCodec {
     private static final byte EVENT_STEP = 16;
     private static final byte PATCH_RECORD = 17;
     private static final byte SEPARATE_ENTRIES = 18;
+    private static final byte INGEST = 19;
     private static final byte PURGE = 23;
 
     private ProposalCodec() {}
@@ -84,6 +87,7 @@ public final class ProposalCodec {
             size += switch (change) {
                 case Change.PutRecord put -> ProposalSink.bufferedBytes(put.document()) + 32;
                 case Change.PatchRecord patch -> patch.delta().length + 32;
+                case Change.Ingest _ -> 256;
                 case Change.PutStamped put -> put.document().size() + 32;
                 case Change.Row row ->
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
@@ -155,6 +159,7 @@ public final class ProposalCodec {
                 sink.bytes(patch.delta());
                 sink.signed(patch.checksum());
             }
+            case Change.Ingest(var table) -> ingest(sink, table);
             case Change.EventStep(var step) -> {
                 sink.raw(EVENT_STEP);
                 sink.number(step);
@@ -245,6 +250,14 @@ public final class ProposalCodec {
                 new Change.PutStamped(ident(source), id(source), source.document(), tag == PUT_OWN_TIME);
             case PATCH_RECORD ->
                 new Change.PatchRecord(ident(source), id(source), source.bytes(), (int) source.signed());
+            case INGEST ->
+                new Change.Ingest(new RecordTable(
+                        ident(source),
+                        new RecordNumbers(source.number(), source.number()),
+                        id(source),
+                        id(source),
+                        (int) source.signed(),
+                        source.slice()));
             case EVENT_STEP -> new Change.EventStep((int) source.number());
             case SEPARATE_ENTRIES -> new Change.SeparateEntries((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));
@@ -284,6 +297,17 @@ public final class ProposalCodec {
             case TRUNCATE -> new Change.TruncateOplog(source.eight());
             default -> throw new IllegalArgumentException("a proposal has an unknown change of tag " + tag);
         };
+    }
+
+    private static void ingest(ProposalSink sink, RecordTable table) {
+        sink.raw(INGEST);
+        sink.number(table.ident());
+        sink.number(table.numbers().first());
+        sink.number(table.numbers().last());
+        sink.bytes(table.lowest().toByteArray());
+        sink.bytes(table.highest().toByteArray());
+        sink.signed(table.checksum());
+        sink.defer(table.bytes());
     }
 
     private static void sum(ProposalSink sink, DocumentSum sum) {

@@ -12,7 +12,8 @@ final class ProposalSink {
     /** Smaller documents are cheaper to copy twice than to remember. */
     private static final int DEFERRED_BYTES = 256;
 
-    private record Deferred(int offset, RawDocument document) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Deferred(int offset, byte[] source, int from, int size) {}
 
     private final List<Deferred> deferred = new ArrayList<>();
     private byte[] bytes;
@@ -69,9 +70,16 @@ final class ProposalSink {
         if (document.size() < DEFERRED_BYTES) {
             document(document);
         } else {
-            deferred.add(new Deferred(length, document));
+            deferred.add(new Deferred(length, document.array(), document.offset(), document.size()));
             deferredBytes = Math.addExact(deferredBytes, document.size());
         }
+    }
+
+    /** Adds a length and bytes, which are copied only by {@link #toByteArray}. */
+    void defer(ByteBuffer value) {
+        number(value.remaining());
+        deferred.add(new Deferred(length, value.array(), value.arrayOffset() + value.position(), value.remaining()));
+        deferredBytes = Math.addExact(deferredBytes, value.remaining());
     }
 
     /** Returns the buffer space that {@link #defer} needs. */
@@ -97,8 +105,7 @@ final class ProposalSink {
         ByteBuffer all = ByteBuffer.allocate(Math.addExact(length, deferredBytes));
         int from = 0;
         for (Deferred each : deferred) {
-            RawDocument document = each.document();
-            all.put(bytes, from, each.offset() - from).put(document.array(), document.offset(), document.size());
+            all.put(bytes, from, each.offset() - from).put(each.source(), each.from(), each.size());
             from = each.offset();
         }
         return all.put(bytes, from, length - from).array();

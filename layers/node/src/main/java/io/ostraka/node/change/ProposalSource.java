@@ -2,6 +2,7 @@ package io.ostraka.node.change;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -54,6 +55,13 @@ final class ProposalSource {
         int size = (int) number();
         at += size;
         return size == 0 ? EMPTY : Arrays.copyOfRange(bytes, at - size, at);
+    }
+
+    /** Reads {@link #bytes} without copying them. */
+    ByteBuffer slice() {
+        int size = (int) number();
+        at += size;
+        return ByteBuffer.wrap(bytes, at - size, size);
     }
 
     RawDocument document() {

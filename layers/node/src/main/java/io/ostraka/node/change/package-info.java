@@ -39,6 +39,7 @@
  * <tr><td>16 event step</td><td>the step; data format 6</td></tr>
  * <tr><td>17 patch record</td><td>ident, record id bytes, delta bytes, CRC32C of the result as zigzag; data format 6</td></tr>
  * <tr><td>18 separate entries</td><td>the number of document rows; data format 6</td></tr>
+ * <tr><td>19 ingest</td><td>ident, first and last record number, lowest and highest record id bytes, CRC32C as zigzag, table file bytes; data format 7</td></tr>
  * <tr><td>23 purge</td><td>ident, horizon (8 bytes big-endian), 1 if contiguous or 0; data format 7</td></tr>
  * </table>
  *
@@ -50,7 +51,8 @@
  * <p>A run of document rows in the store, under the key of its last row: version 3, the term, the shared header, then for
  * each row its record id bytes, stmtId as zigzag and document key, and the update, the document after and the document
  * before, each as 0, or 1 and the document. From data format 6, the document after can be 2, the ID bytes of a base image,
- * and delta bytes. A run of a proposal with separate entries starts with version 5 and their number, then the term.
+ * and delta bytes. From data format 7, an ingested insert has no document after.
+ * A run of a proposal with separate entries starts with version 5 and their number, then the term.
  *
  * <p>A reference in the store: version 4, then big-endian the collection's ident (4), the record's number (8) and the
  * document's size (4), then a run of one insert up to its document.

@@ -190,7 +190,7 @@ public final class Oplog implements ShownCollection {
             long time = ahead.get().entryTime();
             List<OplogRow> rows = new ArrayList<>();
             while (ahead.isPresent() && ahead.get().entryTime() == time) {
-                rows.add(ahead.get());
+                rows.add(IngestedInserts.complete(ahead.get(), view));
                 ahead = reader.next();
             }
             if (backwards) {

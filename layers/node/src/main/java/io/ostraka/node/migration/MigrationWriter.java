@@ -19,6 +19,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.TablePacker;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
@@ -26,7 +27,6 @@ import io.ostraka.replication.Fate;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,13 +108,22 @@ public final class MigrationWriter {
         }
     }
 
+    /**
+     * A cloned document.
+     *
+     * @param mayExist false if the range is known to hold no document with its shard key, except in the same batch
+     */
+    public record Cloned(RawDocument document, boolean mayExist) {}
+
     /** A proposed batch of cloned documents. Not thread-safe. */
     public static final class Pending {
         private final Set<KeyString> ids;
+        private final CompletableFuture<Long> commitNanos;
         private final Supplier<DocumentSum> commit;
 
-        private Pending(Set<KeyString> ids, Supplier<DocumentSum> commit) {
+        private Pending(Set<KeyString> ids, CompletableFuture<Long> commitNanos, Supplier<DocumentSum> commit) {
             this.ids = ids;
+            this.commitNanos = commitNanos;
             this.commit = commit;
         }
 
@@ -122,17 +131,22 @@ public final class MigrationWriter {
         public DocumentSum await() {
             return commit.get();
         }
+
+        /** Returns how long the commit took. Call it after {@link #await}. */
+        public long commitNanos() {
+            return commitNanos.join();
+        }
     }
 
     /**
-     * Evaluates a batch while earlier ones commit, and proposes it without waiting.
+     * Evaluates new documents while an earlier batch commits, and proposes them without waiting, as a table file if they are large enough.
      *
-     * @param earlier the batches that may not have committed
-     * @param awaitTurn waits until this batch may be proposed, and throws if an earlier one failed
-     * @return empty if an earlier batch contains an {@code _id} of this one, or it needs several proposals; nothing was proposed
+     * @param earlier the batch that may not have committed
+     * @param awaitTurn waits until this batch may be proposed, and throws if the earlier one failed
+     * @return empty if a document may have been cloned before, or the batch needs several proposals; nothing was proposed
      */
     public Optional<Pending> submit(
-            Target target, List<CopiedChange> changes, List<Pending> earlier, Runnable awaitTurn, Operation operation) {
+            Target target, List<Cloned> documents, Optional<Pending> earlier, Runnable awaitTurn, Operation operation) {
         parts.proposer().checkDisk();
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(target.namespace(), false, operation);
@@ -140,20 +154,26 @@ public final class MigrationWriter {
         try {
             Incoming incoming;
             try (View view = parts.views().open()) {
-                incoming = evaluate(term, view, target, changes);
+                incoming = new Incoming(term, view, target);
+                if (!incoming.insertAll(
+                        documents, earlier.map(batch -> batch.ids).orElse(Set.of()))) {
+                    return Optional.empty();
+                }
             }
-            if (incoming.taken < changes.size()
-                    || earlier.stream().anyMatch(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))) {
-                return Optional.empty();
-            }
+            ChangeList changes = incoming.changes;
+            DocumentSum grown = incoming.grown;
+            TablePacker.pack(parts, incoming.target, changes);
+            changes.encodeAhead();
             incoming.lock(locks, operation);
             awaitTurn.run();
             proposed = true;
-            CompletableFuture<Fate> fate = parts.proposer().submit(locks, incoming.changes, operation);
-            return Optional.of(new Pending(incoming.here.keySet(), () -> {
-                parts.proposer().await(locks, fate, incoming.changes, operation);
-                return incoming.grown;
-            }));
+            long began = parts.clock().nanos();
+            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
+            return Optional.of(new Pending(
+                    incoming.here.keySet(), fate.thenApply(_ -> parts.clock().nanos() - began), () -> {
+                        parts.proposer().await(locks, fate, changes, operation);
+                        return grown;
+                    }));
         } finally {
             if (!proposed) {
                 locks.close();
@@ -164,7 +184,7 @@ public final class MigrationWriter {
     private Incoming evaluate(Term term, View view, Target target, List<CopiedChange> changes) {
         Incoming incoming = new Incoming(term, view, target);
         try (KeyLookup _ = incoming.equalIds) {
-            incoming.announce(changes);
+
             incoming.changes.expect(changes.stream()
                     .mapToInt(change -> ENCODED_BYTES
                             + (change instanceof CopiedChange.Put(var document)
@@ -198,8 +218,6 @@ public final class MigrationWriter {
         private long keyBytes;
         private final List<RecordId> touched = new ArrayList<>();
         private DocumentSum grown = DocumentSum.NONE;
-        /** Whether no stored document has an {@code _id} of this batch. */
-        private boolean vacant;
 
         Incoming(Term term, View view, Target into) {
             this.term = term;
@@ -217,19 +235,27 @@ public final class MigrationWriter {
             return now.computeIfAbsent(id, asked -> view.document(target, asked));
         }
 
-        /** One seek replaces a seek per document where the {@code _id}s ascend with the shard key. */
-        void announce(List<CopiedChange> batch) {
-            List<KeyString> ids = new ArrayList<>();
-            for (CopiedChange moved : batch) {
-                if (!(moved instanceof CopiedChange.Put(var document))) {
-                    return;
+        /** Returns false, and leaves the batch unusable, unless all documents are new and fit in one proposal. */
+        boolean insertAll(List<Cloned> documents, Set<KeyString> uncommitted) {
+            try (KeyLookup _ = equalIds) {
+                long number = term.reserveRecords(target, documents.size());
+                // No other writer can reach these records, and one lock makes a range drain wait.
+                touched.add(RecordId.of(number));
+                for (Cloned each : documents) {
+                    RawDocument document = each.document();
+                    List<DocumentKeys> keys = countedKeys(document);
+                    KeyString id = keys.getFirst().keys().iterator().next();
+                    if (here.put(id, List.of()) != null
+                            || (each.mayExist() && (uncommitted.contains(id) || !find(id).isEmpty()))
+                            || keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
+                        return false;
+                    }
+                    term.unsortedSeries().inspect(target, document);
+                    changes.insert(target, target.recordId(document, number++), document, keys, false);
+                    grown = grown.plus(DocumentSum.of(document));
                 }
-                ids.addAll(parts.indexer().keys(target.idIndex(), document).keys());
+                return true;
             }
-            vacant = ids.size() > 1
-                    && target.idIndex().hasCurrentKeys()
-                    && equalIds.isEmpty(
-                            Collections.min(ids).bytes(), Collections.max(ids).bytes());
         }
 
         private List<DocumentKeys> countedKeys(RawDocument document) {
@@ -256,7 +282,7 @@ public final class MigrationWriter {
         /** Finds this migration's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id) {
             List<RecordId> found = new ArrayList<>(1);
-            for (boolean on = !vacant && equalIds.first(id.bytes()); on; on = equalIds.next()) {
+            for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
                 RecordId record = equalIds.record();
                 if (present(record)
                         .filter(document -> OrphanDeleter.isOrphan(target, range, document))

@@ -17,6 +17,7 @@ import io.ostraka.storage.Engine;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordWatch;
+import io.ostraka.storage.StoreFiles;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,10 @@ public final class Views {
                 new FoundRecords(),
                 new OrphanCheck(),
                 new BlockCache(Runtime.getRuntime().maxMemory() / BLOCK_CACHE_HEAP_SHARE));
+    }
+
+    public StoreFiles files() {
+        return engine.files();
     }
 
     /** Removes the usage counters of dropped collections and indexes. */

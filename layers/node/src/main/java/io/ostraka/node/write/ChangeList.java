@@ -70,6 +70,7 @@ public final class ChangeList {
     private int pendingStep;
     private int documentRows;
     private boolean editsDocuments;
+    private boolean hasTable;
 
     /** Whether a row belongs to a transaction, a command or the server's metadata. */
     private boolean needsOneEntry;
@@ -285,6 +286,13 @@ public final class ChangeList {
     public void uncopy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         takeAway(collection, id, document, keys, false);
         records++;
+    }
+
+    /** Replaces the changes so far, counters aside, with equivalent ones that carry the records in a table file. */
+    void replaceWithTable(List<Change> packed) {
+        changes.clear();
+        changes.addAll(packed);
+        hasTable = true;
     }
 
     /** Allows writes that change global indexes, because a router will apply the collected changes. */
@@ -702,7 +710,9 @@ public final class ChangeList {
     /** Returns the encoded proposal. */
     public byte[] encode(long reading) {
         List<Change> all = logged();
-        if (versioned && documentRows > 1 && editsDocuments && !needsOneEntry && !ofTransaction && !moved) {
+        // The entries of a table get their documents when read, and together those could have any size by then.
+        boolean separate = hasTable || (editsDocuments && !moved);
+        if (versioned && documentRows > 1 && separate && !needsOneEntry && !ofTransaction) {
             all.add(new Change.SeparateEntries(documentRows));
         }
         Optional<ProposalCodec.Draft> begun = draft;

@@ -68,7 +68,7 @@ public abstract class CopyStream {
     /** Returns the position after the last batch that has committed. */
     protected abstract CopyPosition position();
 
-    /** Writes cloned documents. If {@code mayDefer}, they need not commit before {@link #flush}. */
+    /** Writes cloned documents. They may be buffered until {@link #flush}. Unless {@code mayDefer}, no write is left running. */
     protected abstract void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer);
 
     /** Waits for deferred batches. */
@@ -171,9 +171,10 @@ public abstract class CopyStream {
                 prefetched = busy || batch.done()
                         ? null
                         : CompletableFuture.supplyAsync(() -> fetch(next), Thread::startVirtualThread);
+                CopyPosition committed = position();
                 applyCloned(batch, next, prefetched != null);
                 position = next;
-                if (position().equals(next)) {
+                if (!position().equals(committed)) {
                     failures = 0;
                 }
                 parts.background().pace(began);

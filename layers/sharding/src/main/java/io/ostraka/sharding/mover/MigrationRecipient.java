@@ -21,6 +21,7 @@ import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.TablePacker;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
@@ -35,8 +36,6 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.stats.ShardCount;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -49,14 +48,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The recipient side of one migration. Clones documents, then applies oplog entries until the migration commits or
- * aborts. Progress is stored atomically with a batch. Cloning a batch again is harmless.
+ * aborts. Progress is stored with or after its batch. Cloning a batch again is harmless.
  */
 final class MigrationRecipient extends CopyStream {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
     private static final int MAX_FAILURES = 5;
 
     /** Storing the position stalls the pipeline. A restarted job clones up to this many batches again. */
-    private static final int BATCHES_PER_POSITION = 16;
+    private static final int BATCHES_PER_POSITION = 8;
 
     /** What the donor sends with its request. */
     record Request(
@@ -76,7 +75,12 @@ final class MigrationRecipient extends CopyStream {
     /** A batch that is committing while the next one is evaluated, and the position after it. */
     private record InFlight(MigrationWriter.Pending batch, BsonDocument row) {}
 
-    private final Deque<InFlight> inFlight = new ArrayDeque<>();
+    private Optional<InFlight> inFlight = Optional.empty();
+    private final CloneBuffer buffer;
+
+    /** The position after the buffered documents. */
+    private Optional<CopyPosition> buffered = Optional.empty();
+
     private int batchesSinceStored;
     private volatile boolean reachesDonor;
 
@@ -90,6 +94,7 @@ final class MigrationRecipient extends CopyStream {
         super(parts, Optional.empty(), MAX_FAILURES);
         this.parts = parts;
         this.request = request;
+        buffer = new CloneBuffer(request.key, parts.clock());
     }
 
     private Namespace namespace() {
@@ -211,7 +216,10 @@ final class MigrationRecipient extends CopyStream {
                 counting.checkAlive();
                 index.document(view, id)
                         .filter(document -> !View.owns(entry, document))
-                        .ifPresent(document -> documents = documents.plus(DocumentSum.of(document)));
+                        .ifPresent(document -> {
+                            documents = documents.plus(DocumentSum.of(document));
+                            buffer.stored(document);
+                        });
                 return true;
             });
         }
@@ -282,49 +290,63 @@ final class MigrationRecipient extends CopyStream {
 
     @Override
     protected void flush() {
-        settleAllBut(0);
+        try {
+            if (isRunning()) {
+                buffered.ifPresent(this::writeBuffer);
+            }
+        } finally {
+            awaitInFlight();
+        }
     }
 
-    /** Waits for the oldest batches. If one fails, the later ones count as written but are cloned again. */
-    private void settleAllBut(int remaining) {
-        try {
-            while (inFlight.size() > remaining) {
-                InFlight oldest = inFlight.removeFirst();
-                applied(oldest.batch().await(), oldest.row());
-            }
-        } catch (CommandException e) {
-            while (!inFlight.isEmpty()) {
-                applied(inFlight.removeFirst().batch().await(), row);
-            }
-            throw e;
-        }
+    private void awaitInFlight() {
+        Optional<InFlight> awaited = inFlight;
+        inFlight = Optional.empty();
+        awaited.ifPresent(each -> {
+            DocumentSum written = each.batch().await();
+            applied(written, each.row());
+            buffer.committed(written.bytes(), each.batch().commitNanos());
+        });
     }
 
     @Override
     protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
-        BsonDocument next = position.putInto(MigrationRecipientState.PULLING.applyTo(row));
-        List<CopiedChange> changes = batch.documents().stream()
-                .<CopiedChange>map(CopiedChange.Put::new)
-                .toList();
-        if (!mayDefer || changes.isEmpty() || ++batchesSinceStored >= BATCHES_PER_POSITION || !submit(changes, next)) {
-            flush();
-            apply(changes, next);
-            batchesSinceStored = 0;
+        buffer.add(batch.documents());
+        buffered = Optional.of(position);
+        if (position.cloned() || buffer.isFull()) {
+            writeBuffer(position);
+            if (!mayDefer) {
+                awaitInFlight();
+            }
         }
-        count(changes, ShardCount.DOCUMENTS_CLONED, ShardCount.BYTES_CLONED);
+        parts.counters().add(ShardCount.DOCUMENTS_CLONED, batch.documents().size());
+        parts.counters().add(ShardCount.BYTES_CLONED, batch.bytes());
     }
 
-    private boolean submit(List<CopiedChange> changes, BsonDocument next) {
-        // One batch waits behind the one that commits. In a capped collection it could overtake a refused one.
-        int queued = request.options.containsKey("capped") ? 0 : 1;
+    private void writeBuffer(CopyPosition position) {
+        buffered = Optional.empty();
+        BsonDocument next = position.putInto(MigrationRecipientState.PULLING.applyTo(row));
+        // A small last batch shares its proposal with the position.
+        boolean separate = position.cloned() ? TablePacker.packs(parts.writes(), buffer.bytes()) : buffer.bytes() > 0;
+        List<MigrationWriter.Cloned> cloned = buffer.take();
+        boolean submitted = separate && submit(cloned, next);
+        if (!submitted || position.cloned() || ++batchesSinceStored >= BATCHES_PER_POSITION) {
+            awaitInFlight();
+            apply(
+                    submitted
+                            ? List.of()
+                            : cloned.stream()
+                                    .<CopiedChange>map(each -> new CopiedChange.Put(each.document()))
+                                    .toList(),
+                    next);
+            batchesSinceStored = 0;
+        }
+    }
+
+    private boolean submit(List<MigrationWriter.Cloned> cloned, BsonDocument next) {
         Optional<MigrationWriter.Pending> batch = new MigrationWriter(parts.writes())
-                .submit(
-                        target(),
-                        changes,
-                        inFlight.stream().map(InFlight::batch).toList(),
-                        () -> settleAllBut(queued),
-                        parts.batchWrite());
-        batch.ifPresent(each -> inFlight.addLast(new InFlight(each, next)));
+                .submit(target(), cloned, inFlight.map(InFlight::batch), this::awaitInFlight, parts.batchWrite());
+        batch.ifPresent(each -> inFlight = Optional.of(new InFlight(each, next)));
         return batch.isPresent();
     }
 
@@ -339,7 +361,7 @@ final class MigrationRecipient extends CopyStream {
         boolean complete = batch.blockedAt() >= 0 && position().upTo() >= batch.blockedAt();
         if (!batch.changes().isEmpty() && !complete) {
             apply(batch.changes(), next.putInto(MigrationRecipientState.PULLING.applyTo(row)));
-            count(batch.changes(), ShardCount.DOCUMENTS_FOLLOWED, ShardCount.BYTES_FOLLOWED);
+            count(batch.changes());
         } else {
             // Reading these entries again would change nothing, so the position is not stored.
             row = next.putInto(row);
@@ -369,15 +391,15 @@ final class MigrationRecipient extends CopyStream {
     }
 
     /** Counts received changes. As in MongoDB, a deletion counts as a document. */
-    private void count(List<CopiedChange> changes, ShardCount documentCount, ShardCount byteCount) {
+    private void count(List<CopiedChange> changes) {
         long bytes = 0;
         for (CopiedChange change : changes) {
             if (change instanceof CopiedChange.Put(var document)) {
                 bytes += document.size();
             }
         }
-        parts.counters().add(documentCount, changes.size());
-        parts.counters().add(byteCount, bytes);
+        parts.counters().add(ShardCount.DOCUMENTS_FOLLOWED, changes.size());
+        parts.counters().add(ShardCount.BYTES_FOLLOWED, bytes);
     }
 
     /** Everything is here and writers are blocked: from now on the donor may hand over. */

@@ -3,12 +3,15 @@ package io.ostraka.sharding.protocol;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.migration.CopiedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
@@ -42,14 +45,26 @@ public final class CopyReplies {
      * @param busy whether the donor is serving clients, in which case the recipient throttles the clone
      */
     public record CloneBatch(List<RawDocument> documents, Optional<BsonBinary> after, boolean done, boolean busy) {
+        /** Throws OperationFailed if the documents are not those that the donor read. Earlier releases send no checksum. */
         public static CloneBatch parse(RawDocument reply) {
-            return new CloneBatch(
+            CloneBatch batch = new CloneBatch(
                     array(reply, "docs").stream()
                             .map(each -> each.find("d").document())
                             .toList(),
                     position(reply),
                     flag(reply, "done"),
                     flag(reply, "busy"));
+            RawCursor sum = reply.find("sum");
+            if (sum != null && !DocumentSum.in(sum.document().toBson()).equals(batch.sum())) {
+                throw ErrorCode.OPERATION_FAILED.because(
+                        "A batch of %d cloned documents does not match the donor's count and checksum. Check the network and memory of both shards, and retry.",
+                        batch.documents().size());
+            }
+            return batch;
+        }
+
+        private DocumentSum sum() {
+            return documents.stream().map(DocumentSum::of).reduce(DocumentSum.NONE, DocumentSum::plus);
         }
 
         public int bytes() {
@@ -64,7 +79,7 @@ public final class CopyReplies {
                         .put("d", documents.get(i))
                         .close();
             }
-            reply.close().put("done", done).put("busy", busy);
+            reply.close().put("done", done).put("busy", busy).put("sum", sum().putInto(new BsonDocument()));
             after.ifPresent(value -> reply.put("after", value));
             return reply.buildShortLived();
         }

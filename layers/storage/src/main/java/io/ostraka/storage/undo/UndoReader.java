@@ -12,16 +12,17 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntToLongFunction;
+import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values that keys had at a past cluster time. It lives as long as its snapshot. Thread-safe. */
 @NullMarked
 public final class UndoReader {
-    /** Stands for the last record number of a collection that has not changed since the time. */
-    public static final long UNCHANGED = -1;
 
     private final ReadView snapshot;
     private final List<Long> buckets;
@@ -86,6 +87,19 @@ public final class UndoReader {
         return Arrays.equals(records.key(), UndoRecords.key(bucket, family, key, UndoRecords.time(records.key())));
     }
 
+    /** Returns the values in a key's undo records since the time. None may be a delta or absent. */
+    public synchronized List<byte[]> laterVersions(Family family, byte[] key) {
+        List<byte[]> values = new ArrayList<>();
+        for (long bucket : buckets) {
+            for (boolean found = seek(bucket, family, key, time + 1);
+                    found;
+                    found = records.next() && isOn(bucket, family, key)) {
+                values.add(Objects.requireNonNull(UndoRecords.undo(records.value(), null)));
+            }
+        }
+        return values;
+    }
+
     /** Lists the keys of a range that have been written since the time. */
     public List<byte[]> changedKeys(Family family, byte[] from, byte[] to) {
         List<byte[]> keys = new ArrayList<>();
@@ -102,20 +116,20 @@ public final class UndoReader {
     /**
      * Returns the store as it was at the time.
      *
-     * @param lastRecord maps the ident of a collection or index to the collection's highest record number at the time, or to
-     *     {@link #UNCHANGED}. Appended records and their index entries have no undo records, and are hidden by their number.
+     * @param addedLater maps the ident of a collection or index to a test for the record numbers that were added after the time, or to
+     *     empty if the collection is unchanged. Appended records and their index entries have no undo records, and are hidden by their number.
      */
-    public ReadView view(IntToLongFunction lastRecord) {
-        Map<Integer, Long> known = new ConcurrentHashMap<>();
+    public ReadView view(IntFunction<Optional<LongPredicate>> addedLater) {
+        Map<Integer, Optional<LongPredicate>> known = new ConcurrentHashMap<>();
         return snapshot.under(new Layer() {
-            private long lastRecordOf(byte[] key) {
-                return known.computeIfAbsent(Keys.getInt(key, 0), lastRecord::applyAsLong);
+            private Optional<LongPredicate> addedTo(byte[] key) {
+                return known.computeIfAbsent(Keys.getInt(key, 0), addedLater::apply);
             }
 
             @Override
             public boolean covers(Family family, byte[] key) {
                 return switch (family) {
-                    case RECORDS, INDEX -> lastRecordOf(key) != UNCHANGED;
+                    case RECORDS, INDEX -> addedTo(key).isPresent();
                     case META -> true;
                     case OPLOG, UNDO -> false;
                 };
@@ -123,7 +137,7 @@ public final class UndoReader {
 
             @Override
             public boolean hides(Family family, byte[] key) {
-                return family != Family.META && RecordId.numberAtEnd(key) > lastRecordOf(key);
+                return family != Family.META && addedTo(key).orElseThrow().test(RecordId.numberAtEnd(key));
             }
 
             @Override

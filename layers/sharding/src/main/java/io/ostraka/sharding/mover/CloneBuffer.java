@@ -1,0 +1,90 @@
+package io.ostraka.sharding.mover;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.migration.MigrationWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Collects a donor's batches until they fill a table file. Not thread-safe. */
+@NullMarked
+final class CloneBuffer {
+    /** Four of the donor's usual batches reach this. Clients' writes wait while a table and its index entries are applied. */
+    private static final int FULL_BYTES = 7 << 19;
+
+    private static final int FULL_DOCUMENTS = 4_000;
+
+    /** Clients' writes also wait while a table replicates, so a slow link gets smaller ones. */
+    private static final long TARGET_COMMIT_NANOS = 250_000_000;
+
+    /** Limits how long documents from a slow donor wait for more. */
+    private static final long MAX_AGE_NANOS = 2_000_000_000;
+
+    private final ShardKey key;
+    private final Clock clock;
+    private List<MigrationWriter.Cloned> documents = new ArrayList<>();
+    private long bytes;
+    private long startedNanos;
+
+    /** Zero until a commit has shown the speed of replication. */
+    private long targetBytes;
+
+    /** The highest shard key that was stored or added. */
+    private byte[] highestKey = new byte[0];
+
+    /** The highest shard key before the buffered documents. */
+    private byte[] highestWritten = highestKey;
+
+    CloneBuffer(ShardKey key, Clock clock) {
+        this.key = key;
+        this.clock = clock;
+    }
+
+    /** Reports a document that an earlier attempt left in the range. */
+    void stored(RawDocument document) {
+        raise(key.keyOfStored(document));
+    }
+
+    private void raise(byte[] shardKey) {
+        highestKey = Arrays.compareUnsigned(shardKey, highestKey) > 0 ? shardKey : highestKey;
+    }
+
+    /** Adds a batch in any order. In shard key order, few of its documents can have been cloned before. */
+    void add(List<RawDocument> batch) {
+        if (documents.isEmpty()) {
+            startedNanos = clock.nanos();
+            highestWritten = highestKey;
+        }
+        for (RawDocument document : batch) {
+            byte[] shardKey = key.keyOfStored(document);
+            raise(shardKey);
+            documents.add(new MigrationWriter.Cloned(document, Arrays.compareUnsigned(shardKey, highestWritten) <= 0));
+            bytes += document.size();
+        }
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isFull() {
+        return bytes >= targetBytes
+                || documents.size() >= FULL_DOCUMENTS
+                || clock.nanos() - startedNanos >= MAX_AGE_NANOS;
+    }
+
+    List<MigrationWriter.Cloned> take() {
+        List<MigrationWriter.Cloned> taken = documents;
+        documents = new ArrayList<>();
+        bytes = 0;
+        return taken;
+    }
+
+    /** Adapts the size to the duration of a commit. */
+    void committed(long committedBytes, long nanos) {
+        targetBytes = Math.min(FULL_BYTES, committedBytes * TARGET_COMMIT_NANOS / Math.max(1, nanos));
+    }
+}
