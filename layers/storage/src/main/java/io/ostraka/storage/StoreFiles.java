@@ -52,7 +52,7 @@ public final class StoreFiles {
     private volatile boolean freezeRequested;
     private volatile boolean frozen;
     private volatile long largestFamilyBytes;
-    private volatile long minTableBytes = 1 << 20;
+    private volatile long minTableBytes = 768 << 10;
 
     StoreFiles(Engine engine, Set<StoreFiles> stores) {
         this.stores = stores;

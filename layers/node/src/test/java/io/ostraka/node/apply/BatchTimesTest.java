@@ -1,5 +1,15 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.storage.RecordNumbers;
+import io.ostraka.storage.RecordTable;
+import io.ostraka.core.key.KeyString;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.Map;
+import io.ostraka.storage.Family;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.storage.Keys;
+import io.ostraka.storage.Rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -99,7 +109,34 @@ class BatchTimesTest {
         assertThat(machine.apply(prefix.entries())).containsExactly(32L, 33L);
     }
 
-    private long countAt(long time) {
+    @Test
+void pastReadsHideATableThatCommittedAfterAHigherRecord() {
+RawDocument document = new RawBuilder().put("_id", 1).build();
+machine.apply(List.of(entry(20, new Change.PutRecord(1, RecordId.of(3), document))));
+for (long number : new long[] {2, 1, 4}) {
+RecordId id = RecordId.of(number);
+RecordTable table = engine.files().buildTable(1, new RecordNumbers(number, number), new TreeMap<>(Map.of(id, document))).orElseThrow();
+machine.apply(List.of(entry(30, new Change.PutEntry(2, KeyString.of(document.get("_id")), id, true), new Change.Ingest(table))));
+}
+machine.apply(List.of(entry(40, new Change.DeleteRecord(1, RecordId.of(2)))));
+
+assertThat(numbersAt(29, Family.RECORDS)).containsExactly(3L);
+assertThat(numbersAt(30, Family.RECORDS)).containsExactly(2L, 3L);
+assertThat(numbersAt(30, Family.INDEX)).containsExactly(2L);
+assertThat(numbersAt(31, Family.RECORDS)).containsExactly(1L, 2L, 3L);
+assertThat(numbersAt(32, Family.INDEX)).containsExactly(1L, 2L, 4L);
+}
+
+private List<Long> numbersAt(long time, Family family) {
+int ident = family == Family.RECORDS ? 1 : 2;
+List<Long> numbers = new ArrayList<>();
+try (View view = new Views(engine, machine).at(time).orElseThrow(); Rows rows = view.store().rows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1))) {
+for (boolean on = rows.first(); on; on = rows.next()) { numbers.add(RecordId.numberAtEnd(rows.key())); }
+}
+return numbers;
+}
+
+private long countAt(long time) {
         try (View view = new Views(engine, machine).at(time).orElseThrow()) {
             return view.totals(COLLECTION).documents();
         }

@@ -27,7 +27,10 @@ final class CrashInjector implements AutoCloseable {
             "java.nio.file.Files", Set.of("move", "delete", "deleteIfExists", "createLink"),
             "io.ostraka.core.file.Durable", Set.of("sync"),
             "io.ostraka.storage.Engine", Set.of("write", "flush", "checkpoint"),
-            "io.ostraka.storage.journal.JournalSegment", Set.of("finishRecord"));
+            "org.rocksdb.RocksDB", Set.of("ingestExternalFile"),
+// Follows an ingestion, and precedes its batch.
+"io.ostraka.storage.RecordCache", Set.of("evict"),
+"io.ostraka.storage.journal.JournalSegment", Set.of("finishRecord"));
 
     /** A repeated step is interrupted before it starts and after its first iteration. */
     private static final int OCCURRENCES = 2;
@@ -57,7 +60,8 @@ final class CrashInjector implements AutoCloseable {
 
     private void setBreakpoints(ReferenceType type) {
         type.methods().stream()
-                .filter(method -> DURABLE_OPERATIONS.get(type.name()).contains(method.name()))
+                .filter(method -> !method.isNative())
+.filter(method -> DURABLE_OPERATIONS.get(type.name()).contains(method.name()))
                 .forEach(method -> debuggee.eventRequestManager()
                         .createBreakpointRequest(method.location())
                         .enable());

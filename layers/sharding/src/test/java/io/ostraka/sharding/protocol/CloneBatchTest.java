@@ -1,0 +1,34 @@
+package io.ostraka.sharding.protocol;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
+import io.ostraka.core.bson.RawBuilder;
+import org.bson.BsonInt32;
+import java.util.List;
+import io.ostraka.core.bson.RawDocument;
+import org.bson.BsonDocument;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class CloneBatchTest {
+    private final List<RawDocument> documents = List.of(new RawBuilder().put("_id", 1).build(), new RawBuilder().put("_id", 2).build());
+    private final BsonDocument reply = new CloneBatch(documents, Optional.empty(), true, false).toRaw().toBson().clone();
+
+    @Test
+    void aChangedDocumentIsRejected() {
+        reply.getArray("docs").getFirst().asDocument().getDocument("d").put("_id", new BsonInt32(3));
+        assertThatThrownBy(() -> CloneBatch.parse(RawDocument.of(reply))).hasMessageContaining("checksum");
+    }
+
+    @Test
+    void anIncompleteBatchIsRejected() {
+        reply.getArray("docs").removeLast();
+        assertThatThrownBy(() -> CloneBatch.parse(RawDocument.of(reply))).hasMessageContaining("checksum");
+    }
+
+    @Test
+    void aBatchOfAnEarlierReleaseNeedsNoChecksum() {
+        reply.remove("sum");
+        assertThat(CloneBatch.parse(RawDocument.of(reply)).documents()).isEqualTo(documents);
+    }
+}
