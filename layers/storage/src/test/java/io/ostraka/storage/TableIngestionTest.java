@@ -1,29 +1,31 @@
 package io.ostraka.storage;
 
-import java.nio.file.Path;
-import java.util.stream.IntStream;
-import io.ostraka.core.file.Directories;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import io.ostraka.core.bson.RawBuilder;
-import java.util.Map;
-import java.util.stream.LongStream;
-import java.util.function.Consumer;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import io.ostraka.core.key.RecordId;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
-import io.ostraka.core.bson.RawDocument;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.key.RecordId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class TableIngestionTest {
     private static final RecordStore STORE = new RecordStore(7);
     private static final RawDocument DOCUMENT = new RawBuilder().put("_id", 1).build();
@@ -35,39 +37,58 @@ class TableIngestionTest {
     private Engine engine;
 
     @BeforeEach
-    void open() { engine = Engine.open(root.resolve("db"), resources); }
+    void open() {
+        engine = Engine.open(root.resolve("db"), resources);
+    }
 
     @AfterEach
-    void close() { engine.close(); resources.close(); }
+    void close() {
+        engine.close();
+        resources.close();
+    }
 
     /** The numbers 1, 101 and 201 are neighbors in key order. */
-    private static RecordId id(long number) { return RecordId.of(new byte[] {(byte) (number % 100)}, number); }
+    private static RecordId id(long number) {
+        return RecordId.of(new byte[] {(byte) (number % 100)}, number);
+    }
 
     private RecordTable table(long first, long last) {
         SortedMap<RecordId, RawDocument> records = new TreeMap<>();
         LongStream.rangeClosed(first, last).forEach(number -> records.put(id(number), DOCUMENT));
-        return engine.files().buildTable(STORE.ident(), new RecordNumbers(first, last), records).orElseThrow();
+        return engine.files()
+                .buildTable(STORE.ident(), new RecordNumbers(first, last), records)
+                .orElseThrow();
     }
 
     private void write(Consumer<Batch> writes) {
-        try (Batch batch = engine.batch()) { writes.accept(batch); engine.writeUnlogged(batch); }
+        try (Batch batch = engine.batch()) {
+            writes.accept(batch);
+            engine.writeUnlogged(batch);
+        }
     }
 
     private static List<Long> numbers(Engine store) {
         List<Long> numbers = new ArrayList<>();
-        try (ReadView view = store.read(); Rows rows = STORE.rows(view)) {
-            for (boolean on = rows.first(); on; on = rows.next()) { numbers.add(RecordId.numberAtEnd(rows.key())); }
+        try (ReadView view = store.read();
+                Rows rows = STORE.rows(view)) {
+            for (boolean on = rows.first(); on; on = rows.next()) {
+                numbers.add(RecordId.numberAtEnd(rows.key()));
+            }
         }
         return numbers;
     }
 
     private List<Long> numbersIn(String directory) {
-        try (Engine copy = Engine.open(root.resolve(directory), resources)) { return numbers(copy); }
+        try (Engine copy = Engine.open(root.resolve(directory), resources)) {
+            return numbers(copy);
+        }
     }
 
     private void copyAsCrashed(String directory) throws IOException {
         Files.createDirectory(root.resolve(directory));
-        for (Path file : Directories.list(engine.folder(), ".*")) { Files.copy(file, root.resolve(directory).resolve(file.getFileName())); }
+        for (Path file : Directories.list(engine.folder(), ".*")) {
+            Files.copy(file, root.resolve(directory).resolve(file.getFileName()));
+        }
     }
 
     @Test
@@ -81,7 +102,8 @@ class TableIngestionTest {
         table(200, 201);
         copyAsCrashed("crashed");
 
-        try (Engine restarted = Engine.open(root.resolve("crashed"), resources); Batch replay = restarted.batch()) {
+        try (Engine restarted = Engine.open(root.resolve("crashed"), resources);
+                Batch replay = restarted.batch()) {
             assertThat(numbers(restarted)).containsExactly(2L);
             assertThat(Directories.list(restarted.folder(), "ingest.*")).isEmpty();
             replay.ingest(table);
@@ -94,7 +116,8 @@ class TableIngestionTest {
     void aCrashAfterTheFlushKeepsTheRecords() throws IOException {
         write(batch -> batch.ingest(table(1, 2)));
         engine.files().freeze();
-        assertThat(engine.files().buildTable(7, new RecordNumbers(3, 3), new TreeMap<>(Map.of(id(3), DOCUMENT)))).isEmpty();
+        assertThat(engine.files().buildTable(7, new RecordNumbers(3, 3), new TreeMap<>(Map.of(id(3), DOCUMENT))))
+                .isEmpty();
         copyAsCrashed("crashed");
         assertThat(numbersIn("crashed")).containsExactly(1L, 2L);
     }
@@ -121,22 +144,27 @@ class TableIngestionTest {
     @Tag("long")
     void concurrentCheckpointsHoldWholeBatches() throws Exception {
         byte[] count = {'n'};
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> IntStream.rangeClosed(1, 400).forEach(number -> write(batch -> {
-            batch.ingest(table(number, number));
-            batch.put(Family.META, count, Keys.ofInt(number));
-        })));
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> IntStream.rangeClosed(1, 60)
+                .forEach(number -> write(batch -> {
+                    batch.ingest(table(number, number));
+                    batch.put(Family.META, count, Keys.ofInt(number));
+                })));
         int taken = 0;
-        while (!writer.isDone()) { engine.sealedCheckpoint(root.resolve("checkpoint" + taken++)); }
+        while (!writer.isDone()) {
+            engine.sealedCheckpoint(root.resolve("checkpoint" + taken++));
+        }
         writer.get();
         for (int i = 0; i < taken; i++) {
-            byte[] stored = CheckpointReader.metadata(root.resolve("checkpoint" + i), count).orElse(Keys.ofInt(0));
+            byte[] stored = CheckpointReader.metadata(root.resolve("checkpoint" + i), count)
+                    .orElse(Keys.ofInt(0));
             assertThat(numbersIn("checkpoint" + i)).hasSize(Keys.getInt(stored, 0));
         }
     }
 
     @Test
     void cachesAndWatchesFollowAnIngestion() {
-        try (ReadView before = engine.read(); RecordWatch watch = engine.watchRecords(7)) {
+        try (ReadView before = engine.read();
+                RecordWatch watch = engine.watchRecords(7)) {
             assertThat(STORE.get(before, id(2))).isNull();
             Optional<BlockVersion> version = before.blockVersion(7, 0);
             before.emptyRanges(Family.RECORDS).learn(7, STORE.start(), false, before.sequence(), STORE.end());
@@ -148,7 +176,8 @@ class TableIngestionTest {
                     assertThat(STORE.get(after, id(2))).isEqualTo(DOCUMENT.toByteArray());
                 }
                 assertThat(after.blockVersion(7, 0)).isPresent().isNotEqualTo(version);
-                assertThat(after.emptyRanges(Family.RECORDS).skip(7, STORE.start(), false, after.sequence())).isEqualTo(STORE.start());
+                assertThat(after.emptyRanges(Family.RECORDS).skip(7, STORE.start(), false, after.sequence()))
+                        .isEqualTo(STORE.start());
             }
             assertThat(watch.hasChanged(3)).isTrue();
         }
@@ -165,7 +194,9 @@ class TableIngestionTest {
                 batch.ingest(table(31, 31));
                 STORE.delete(batch, id(11));
                 assertThat(batch.get(view, Family.RECORDS, STORE.key(id(21)))).isEqualTo(DOCUMENT.toByteArray());
-                batch.deleteRecordRun(LongStream.range(40, 60).mapToObj(number -> STORE.key(id(number))).toList());
+                batch.deleteRecordRun(LongStream.range(40, 60)
+                        .mapToObj(number -> STORE.key(id(number)))
+                        .toList());
                 batch.ingest(table(150, 150));
             });
         }

@@ -12,6 +12,7 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.SmallTableMerger;
 import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.directory.DiskState;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class DiskMaintenance implements AutoCloseable {
     private final Function<Boolean, HistoryLimits> history;
     private final Clock clock;
     private final SpaceReclaimer reclaimer;
+    private final SmallTableMerger merger;
     private final Scrubber scrubber;
     private final Operation operation;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -71,6 +73,7 @@ public final class DiskMaintenance implements AutoCloseable {
         this.monitor = monitor;
         this.clock = clock;
         reclaimer = new SpaceReclaimer(engine, machine, views, clock);
+        merger = new SmallTableMerger(engine);
         scrubber = new Scrubber(engine.files(), set::raft, set.background(), clock);
         operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
         plannedNanos = clock.nanos();
@@ -153,7 +156,9 @@ public final class DiskMaintenance implements AutoCloseable {
             reclaimer.plan(low);
             engine.files().unlessFrozen(engine.files()::recordManifest);
         }
-        for (long began = clock.nanos(); began - start < ROUND_NANOS && reclaimer.step(); began = clock.nanos()) {
+        for (long began = clock.nanos();
+                began - start < ROUND_NANOS && (reclaimer.step() || (!low && merger.step()));
+                began = clock.nanos()) {
             operation.checkAlive();
             if (!low) {
                 set.background().pace(began, operation);

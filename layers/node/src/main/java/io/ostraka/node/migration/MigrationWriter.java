@@ -239,7 +239,8 @@ public final class MigrationWriter {
         boolean insertAll(List<Cloned> documents, Set<KeyString> uncommitted) {
             try (KeyLookup _ = equalIds) {
                 long number = term.reserveRecords(target, documents.size());
-                // No other writer can reach these records, and one lock suffices for those who wait for current writers.
+                // No other writer can reach these records, and one lock suffices for those who wait for current
+                // writers.
                 touched.add(RecordId.of(number));
                 for (Cloned each : documents) {
                     RawDocument document = each.document();

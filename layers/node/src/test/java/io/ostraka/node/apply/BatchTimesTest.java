@@ -1,18 +1,10 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.storage.RecordNumbers;
-import io.ostraka.storage.RecordTable;
-import io.ostraka.core.key.KeyString;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.util.Map;
-import io.ostraka.storage.Family;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.storage.Keys;
-import io.ostraka.storage.Rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.placement.Namespace;
@@ -28,10 +20,18 @@ import io.ostraka.node.view.Views;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.Keys;
+import io.ostraka.storage.RecordNumbers;
+import io.ostraka.storage.RecordTable;
+import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -110,33 +110,41 @@ class BatchTimesTest {
     }
 
     @Test
-void pastReadsHideATableThatCommittedAfterAHigherRecord() {
-RawDocument document = new RawBuilder().put("_id", 1).build();
-machine.apply(List.of(entry(20, new Change.PutRecord(1, RecordId.of(3), document))));
-for (long number : new long[] {2, 1, 4}) {
-RecordId id = RecordId.of(number);
-RecordTable table = engine.files().buildTable(1, new RecordNumbers(number, number), new TreeMap<>(Map.of(id, document))).orElseThrow();
-machine.apply(List.of(entry(30, new Change.PutEntry(2, KeyString.of(document.get("_id")), id, true), new Change.Ingest(table))));
-}
-machine.apply(List.of(entry(40, new Change.DeleteRecord(1, RecordId.of(2)))));
+    void pastReadsHideATableThatCommittedAfterAHigherRecord() {
+        RawDocument document = new RawBuilder().put("_id", 1).build();
+        machine.apply(List.of(entry(20, new Change.PutRecord(1, RecordId.of(3), document))));
+        for (long number : new long[] {2, 1, 4}) {
+            RecordId id = RecordId.of(number);
+            RecordTable table = engine.files()
+                    .buildTable(1, new RecordNumbers(number, number), new TreeMap<>(Map.of(id, document)))
+                    .orElseThrow();
+            machine.apply(List.of(entry(
+                    30,
+                    new Change.PutEntry(2, KeyString.of(document.get("_id")), id, true),
+                    new Change.Ingest(table))));
+        }
+        machine.apply(List.of(entry(40, new Change.DeleteRecord(1, RecordId.of(2)))));
 
-assertThat(numbersAt(29, Family.RECORDS)).containsExactly(3L);
-assertThat(numbersAt(30, Family.RECORDS)).containsExactly(2L, 3L);
-assertThat(numbersAt(30, Family.INDEX)).containsExactly(2L);
-assertThat(numbersAt(31, Family.RECORDS)).containsExactly(1L, 2L, 3L);
-assertThat(numbersAt(32, Family.INDEX)).containsExactly(1L, 2L, 4L);
-}
+        assertThat(numbersAt(29, Family.RECORDS)).containsExactly(3L);
+        assertThat(numbersAt(30, Family.RECORDS)).containsExactly(2L, 3L);
+        assertThat(numbersAt(30, Family.INDEX)).containsExactly(2L);
+        assertThat(numbersAt(31, Family.RECORDS)).containsExactly(1L, 2L, 3L);
+        assertThat(numbersAt(32, Family.INDEX)).containsExactly(1L, 2L, 4L);
+    }
 
-private List<Long> numbersAt(long time, Family family) {
-int ident = family == Family.RECORDS ? 1 : 2;
-List<Long> numbers = new ArrayList<>();
-try (View view = new Views(engine, machine).at(time).orElseThrow(); Rows rows = view.store().rows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1))) {
-for (boolean on = rows.first(); on; on = rows.next()) { numbers.add(RecordId.numberAtEnd(rows.key())); }
-}
-return numbers;
-}
+    private List<Long> numbersAt(long time, Family family) {
+        int ident = family == Family.RECORDS ? 1 : 2;
+        List<Long> numbers = new ArrayList<>();
+        try (View view = new Views(engine, machine).at(time).orElseThrow();
+                Rows rows = view.store().rows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1))) {
+            for (boolean on = rows.first(); on; on = rows.next()) {
+                numbers.add(RecordId.numberAtEnd(rows.key()));
+            }
+        }
+        return numbers;
+    }
 
-private long countAt(long time) {
+    private long countAt(long time) {
         try (View view = new Views(engine, machine).at(time).orElseThrow()) {
             return view.totals(COLLECTION).documents();
         }

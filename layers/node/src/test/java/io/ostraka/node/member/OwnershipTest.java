@@ -169,15 +169,15 @@ class OwnershipTest {
     void aDocumentOfAPendingBatchIsNotProposedAgain() {
         MigrationWriter mover = test.member().mover();
         List<CopiedChange> batch = List.of(new CopiedChange.Put(document("{_id: 2, x: 150}")));
-        List<MigrationWriter.Pending> pending = new ArrayList<>();
-        for (List<CopiedChange> each :
-                List.of(batch, List.<CopiedChange>of(new CopiedChange.Put(document("{_id: 3, x: 151}"))))) {
-            pending.add(mover.submit(into(100, 200), each, pending, () -> {}, test.operation())
-                    .orElseThrow());
-        }
-        assertThat(mover.submit(into(100, 200), batch, pending, () -> {}, test.operation()))
+        MigrationWriter.Cloned cloned = new MigrationWriter.Cloned(document("{_id: 2, x: 150}"), true);
+        assertThat(mover.submit(into(100, 200), List.of(cloned, cloned), Optional.empty(), () -> {}, test.operation()))
                 .isEmpty();
-        pending.forEach(each -> assertThat(each.await().documents()).isOne());
+        var pending = mover.submit(into(100, 200), List.of(cloned), Optional.empty(), () -> {}, test.operation());
+        assertThat(mover.submit(into(100, 200), List.of(cloned), pending, () -> {}, test.operation()))
+                .isEmpty();
+        assertThat(pending.orElseThrow().await().documents()).isOne();
+        assertThat(mover.submit(into(100, 200), List.of(cloned), Optional.empty(), () -> {}, test.operation()))
+                .isEmpty();
         assertThat(mover.apply(into(100, 200), batch, List.of(), test.operation())
                         .grown()
                         .documents())

@@ -138,7 +138,8 @@ public abstract class CopyStream {
 
     /** Returns an error for damage on the recipient that donors and coordinators do not retry. */
     public static CommandException unreadable(StorageFailure failure) {
-        return ErrorCode.OPERATION_FAILED.because("The recipient cannot read or write its data: %s", failure.getMessage());
+        return ErrorCode.OPERATION_FAILED.because(
+                "The recipient cannot read or write its data: %s", failure.getMessage());
     }
 
     /** A lack of memory or a bug may be permanent, so it fails the copy on the last attempt. */

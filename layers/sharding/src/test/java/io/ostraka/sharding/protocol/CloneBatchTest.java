@@ -1,18 +1,25 @@
 package io.ostraka.sharding.protocol;
 
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
-import io.ostraka.core.bson.RawBuilder;
-import org.bson.BsonInt32;
-import java.util.List;
-import io.ostraka.core.bson.RawDocument;
-import org.bson.BsonDocument;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.junit.jupiter.api.Test;
+
 class CloneBatchTest {
-    private final List<RawDocument> documents = List.of(new RawBuilder().put("_id", 1).build(), new RawBuilder().put("_id", 2).build());
-    private final BsonDocument reply = new CloneBatch(documents, Optional.empty(), true, false).toRaw().toBson().clone();
+    private final List<RawDocument> documents = List.of(
+            new RawBuilder().put("_id", 1).build(),
+            new RawBuilder().put("_id", 2).build());
+    private final BsonDocument reply = new CloneBatch(documents, Optional.empty(), true, false)
+            .toRaw()
+            .toBson()
+            .clone();
 
     @Test
     void aChangedDocumentIsRejected() {

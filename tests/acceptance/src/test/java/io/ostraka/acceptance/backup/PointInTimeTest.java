@@ -68,7 +68,8 @@ class PointInTimeTest {
         cluster = new ClusterByHand(directory.resolve("source"), members);
         cluster.shard("shard0", members);
         cluster.shard("shard1", members);
-cluster.processes("shard1").forEach(process -> process.member().engine().files().setMinTableBytes(0));
+        cluster.processes("shard1")
+                .forEach(process -> process.member().engine().files().setMinTableBytes(0));
         client = cluster.client();
         admin = new Admin(client);
         admin.disableBalanceByLoad();

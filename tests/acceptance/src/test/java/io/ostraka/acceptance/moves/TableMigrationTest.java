@@ -1,28 +1,30 @@
 package io.ostraka.acceptance.moves;
 
-import java.nio.file.Path;
-import java.util.stream.IntStream;
-import io.ostraka.node.member.Member;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.ostraka.acceptance.support.ClusterByHand;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import org.bson.Document;
-import com.mongodb.client.MongoClient;
-import io.ostraka.acceptance.support.Admin;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import io.ostraka.server.process.MemberProcess;
-import com.mongodb.client.model.Updates;
-import com.mongodb.client.MongoCollection;
-import io.ostraka.acceptance.support.Awaiting;
-import com.mongodb.client.model.Filters;
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.node.member.Member;
+import io.ostraka.server.process.MemberProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import static io.ostraka.acceptance.support.Templates.format;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Migrates ranges that are large enough to arrive as table files. */
 class TableMigrationTest {
     private static final int DOCUMENTS = 1_500;
@@ -45,14 +47,22 @@ class TableMigrationTest {
     }
 
     @AfterEach
-    void stop() { client.close(); cluster.close(); }
+    void stop() {
+        client.close();
+        cluster.close();
+    }
 
     /** The collection is named after its layout. */
     private MongoCollection<Document> load(String layout) {
         admin.run(format("{shardCollection: 'd.%s', key: {k: 1}, layout: '%s'}", layout, layout));
         MongoCollection<Document> collection = client.getDatabase("d").getCollection(layout);
         collection.createIndex(new Document("tags", 1));
-        collection.insertMany(IntStream.range(0, DOCUMENTS).mapToObj(id -> new Document("_id", id).append("k", id % 7).append("tags", List.of(id, -id)).append("padding", "x".repeat(4_000))).toList());
+        collection.insertMany(IntStream.range(0, DOCUMENTS)
+                .mapToObj(id -> new Document("_id", id)
+                        .append("k", id % 7)
+                        .append("tags", List.of(id, -id))
+                        .append("padding", "x".repeat(4_000)))
+                .toList());
         return collection;
     }
 
@@ -64,7 +74,9 @@ class TableMigrationTest {
         return collection.find().sort(new Document("_id", 1)).into(new ArrayList<>());
     }
 
-    private Member recipient(int number) { return cluster.processes("recipient").get(number).member(); }
+    private Member recipient(int number) {
+        return cluster.processes("recipient").get(number).member();
+    }
 
     @Test
     void replayingTheOplogConvergesAlthoughItStoresOnlyKeys() {
@@ -75,7 +87,8 @@ class TableMigrationTest {
             long tables = recipient(0).engine().files().ingestedTables();
             admin.run(move(layout));
             assertThat(recipient(0).engine().files().ingestedTables()).isGreaterThan(tables);
-            assertThat(client.getDatabase("d").runCommand(new Document("validate", layout))).containsEntry("valid", true);
+            assertThat(client.getDatabase("d").runCommand(new Document("validate", layout)))
+                    .containsEntry("valid", true);
 
             collection.updateMany(Filters.lt("_id", 28), Updates.push("tags", "new"));
             for (int id = 0; id < 7; id++) {
@@ -83,12 +96,20 @@ class TableMigrationTest {
                 collection.deleteMany(Filters.in("_id", id + 7, id + 14));
                 collection.insertOne(new Document("_id", id + 14).append("k", -1));
             }
-            try (MongoClient source = ClusterByHand.direct(cluster.members("recipient").getFirst());
+            try (MongoClient source =
+                            ClusterByHand.direct(cluster.members("recipient").getFirst());
                     MongoClient target = ClusterByHand.direct(replica.getFirst())) {
-                List<Document> entries = source.getDatabase("local").getCollection("oplog.rs")
-                        .find(Filters.or(Filters.eq("o.create", layout), Filters.eq("ns", "d." + layout), Filters.eq("o.applyOps.ns", "d." + layout))).into(new ArrayList<>());
+                List<Document> entries = source.getDatabase("local")
+                        .getCollection("oplog.rs")
+                        .find(Filters.or(
+                                Filters.eq("o.create", layout),
+                                Filters.eq("ns", "d." + layout),
+                                Filters.eq("o.applyOps.ns", "d." + layout)))
+                        .into(new ArrayList<>());
                 new Admin(target).run(new Document("applyOps", entries));
-                assertThat(contents(target.getDatabase("d").getCollection(layout))).hasSize(DOCUMENTS - 7).isEqualTo(contents(collection));
+                assertThat(contents(target.getDatabase("d").getCollection(layout)))
+                        .hasSize(DOCUMENTS - 7)
+                        .isEqualTo(contents(collection));
             }
         }
     }
@@ -98,7 +119,8 @@ class TableMigrationTest {
     void aLaggingMemberIngestsTheTablesFromTheLog() {
         start(3);
         MongoCollection<Document> collection = load("shardKey");
-        try (MongoClient lagging = ClusterByHand.direct(cluster.members("recipient").getLast())) {
+        try (MongoClient lagging =
+                ClusterByHand.direct(cluster.members("recipient").getLast())) {
             Awaiting.await(() -> new Admin(lagging).run("{hello: 1}").getBoolean("secondary"));
         }
         cluster.processes("recipient").getLast().close();
@@ -111,9 +133,12 @@ class TableMigrationTest {
         for (int number = 0; number < 3; number++) {
             recipient(number).views().progress().reaches(time).join();
             assertThat(recipient(number).engine().files().ingestedTables()).isPositive();
-            try (MongoClient member = ClusterByHand.direct(cluster.members("recipient").get(number))) {
-                Awaiting.await(() -> contents(member.getDatabase("d").getCollection("shardKey")).equals(contents(collection)));
-                assertThat(member.getDatabase("d").runCommand(new Document("validate", "shardKey"))).containsEntry("valid", true);
+            try (MongoClient member =
+                    ClusterByHand.direct(cluster.members("recipient").get(number))) {
+                Awaiting.await(() -> contents(member.getDatabase("d").getCollection("shardKey"))
+                        .equals(contents(collection)));
+                assertThat(member.getDatabase("d").runCommand(new Document("validate", "shardKey")))
+                        .containsEntry("valid", true);
             }
         }
     }

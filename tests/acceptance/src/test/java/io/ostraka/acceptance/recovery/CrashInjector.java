@@ -24,13 +24,19 @@ import java.util.stream.Collectors;
  */
 final class CrashInjector implements AutoCloseable {
     private static final Map<String, Set<String>> DURABLE_OPERATIONS = Map.of(
-            "java.nio.file.Files", Set.of("move", "delete", "deleteIfExists", "createLink"),
-            "io.ostraka.core.file.Durable", Set.of("sync"),
-            "io.ostraka.storage.Engine", Set.of("write", "flush", "checkpoint"),
-            "org.rocksdb.RocksDB", Set.of("ingestExternalFile"),
-// Follows an ingestion, and precedes its batch.
-"io.ostraka.storage.RecordCache", Set.of("evict"),
-"io.ostraka.storage.journal.JournalSegment", Set.of("finishRecord"));
+            "java.nio.file.Files",
+            Set.of("move", "delete", "deleteIfExists", "createLink"),
+            "io.ostraka.core.file.Durable",
+            Set.of("sync"),
+            "io.ostraka.storage.Engine",
+            Set.of("write", "flush", "checkpoint"),
+            "org.rocksdb.RocksDB",
+            Set.of("ingestExternalFile"),
+            // Follows an ingestion, and precedes its batch.
+            "io.ostraka.storage.RecordCache",
+            Set.of("evict"),
+            "io.ostraka.storage.journal.JournalSegment",
+            Set.of("finishRecord"));
 
     /** A repeated step is interrupted before it starts and after its first iteration. */
     private static final int OCCURRENCES = 2;
@@ -61,7 +67,7 @@ final class CrashInjector implements AutoCloseable {
     private void setBreakpoints(ReferenceType type) {
         type.methods().stream()
                 .filter(method -> !method.isNative())
-.filter(method -> DURABLE_OPERATIONS.get(type.name()).contains(method.name()))
+                .filter(method -> DURABLE_OPERATIONS.get(type.name()).contains(method.name()))
                 .forEach(method -> debuggee.eventRequestManager()
                         .createBreakpointRequest(method.location())
                         .enable());

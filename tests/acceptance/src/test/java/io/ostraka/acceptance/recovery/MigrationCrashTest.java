@@ -1,30 +1,34 @@
 package io.ostraka.acceptance.recovery;
 
-import java.nio.file.Path;
-import java.util.stream.IntStream;
-import java.util.concurrent.ConcurrentHashMap;
-import com.mongodb.client.MongoDatabase;
-import java.util.ArrayList;
-import io.ostraka.acceptance.support.ClusterByHand;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import org.bson.Document;
-import com.mongodb.client.MongoClient;
-import io.ostraka.acceptance.support.Admin;
-import java.util.Set;
-import java.util.function.Predicate;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.ostraka.acceptance.support.Awaiting;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
 import static io.ostraka.acceptance.support.Templates.format;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ClusterByHand;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Kills a shard before each durable step of a migration whose range arrives as table files. */
 class MigrationCrashTest {
-    private static final List<Document> DOCUMENTS = IntStream.range(0, 1_500).mapToObj(id -> new Document("_id", id).append("k", id % 7).append("padding", "x".repeat(4_000))).toList();
+    private static final List<Document> DOCUMENTS = IntStream.range(0, 1_500)
+            .mapToObj(id -> new Document("_id", id).append("k", id % 7).append("padding", "x".repeat(4_000)))
+            .toList();
 
     @TempDir
     Path root;
@@ -36,9 +40,17 @@ class MigrationCrashTest {
     void everyDocumentSurvivesOnce(String donor, String recipient) throws Exception {
         try (ClusterByHand cluster = new ClusterByHand(root, 1);
                 MongoClient client = cluster.client();
-                Mongod victim = new Mongod(root.resolve("victim"), "--shardsvr", "--replSet", "victim", "--setParameter", "orphanCleanupDelaySecs=0")) {
+                Mongod victim = new Mongod(
+                        root.resolve("victim"),
+                        "--shardsvr",
+                        "--replSet",
+                        "victim",
+                        "--setParameter",
+                        "orphanCleanupDelaySecs=0")) {
             cluster.shard("other", 1);
-            new Admin(victim.startWithDebugger().client()).run(format("{replSetInitiate: {_id: 'victim', members: [{_id: 0, host: '%s'}]}}", victim.address()));
+            new Admin(victim.startWithDebugger().client())
+                    .run(format(
+                            "{replSetInitiate: {_id: 'victim', members: [{_id: 0, host: '%s'}]}}", victim.address()));
             Admin admin = new Admin(client);
             admin.run(new Document("addShard", "victim/" + victim.address()));
             admin.run("{balancerStop: 1}");
@@ -47,17 +59,23 @@ class MigrationCrashTest {
             Set<String> covered = ConcurrentHashMap.newKeySet();
             String wanted = System.getProperty("crash.step", ".*");
             for (int round = 0; round == covered.size(); round++) {
-                admin.run(format("{shardCollection: 'd.c', key: {k: 1}, layout: '%s'}", round % 2 == 0 ? "shardKey" : "insertion"));
+                admin.run(format(
+                        "{shardCollection: 'd.c', key: {k: 1}, layout: '%s'}",
+                        round % 2 == 0 ? "shardKey" : "insertion"));
                 migrate(admin, victim, recipient, step -> step.matches(wanted) && covered.add(step));
             }
-            assertThat(covered).anyMatch(step -> step.contains(recipient.equals("victim") ? "TableIngestion" : "Engine.write"));
+            assertThat(covered)
+                    .anyMatch(step -> step.contains(recipient.equals("victim") ? "TableIngestion" : "Engine.write"));
         }
     }
 
-    private static void migrate(Admin admin, Mongod victim, String recipient, Predicate<String> crashesAt) throws Exception {
+    private static void migrate(Admin admin, Mongod victim, String recipient, Predicate<String> crashesAt)
+            throws Exception {
         MongoDatabase database = admin.client().getDatabase("d");
         database.getCollection("c").insertMany(DOCUMENTS);
-        String move = format("{moveRange: 'd.c', min: {k: MinKey}, max: {k: MaxKey}, toShard: '%s', waitForDelete: true}", recipient);
+        String move = format(
+                "{moveRange: 'd.c', min: {k: MinKey}, max: {k: MaxKey}, toShard: '%s', waitForDelete: true}",
+                recipient);
         CompletableFuture<?> moved;
         CrashInjector injector = new CrashInjector(victim, crashesAt);
         try (injector) {
@@ -74,7 +92,11 @@ class MigrationCrashTest {
             admin.run(move);
         }
         assertThat(admin.owners("d.c")).containsExactly(recipient);
-        assertThat(database.getCollection("c").find().sort(new Document("_id", 1)).into(new ArrayList<>())).isEqualTo(DOCUMENTS);
+        assertThat(database.getCollection("c")
+                        .find()
+                        .sort(new Document("_id", 1))
+                        .into(new ArrayList<>()))
+                .isEqualTo(DOCUMENTS);
         assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", true);
         database.getCollection("c").drop();
     }

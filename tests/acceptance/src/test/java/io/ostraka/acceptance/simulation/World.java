@@ -99,8 +99,10 @@ final class World implements AutoCloseable {
                             })));
         }
         // Every other shard receives even the smallest range as a table file.
-for (int i = 1; i < shards; i += 2) { members.get(1 + i).member().engine().files().setMinTableBytes(0); }
-mutations = new Mutations(
+        for (int i = 1; i < shards; i += 2) {
+            members.get(1 + i).member().engine().files().setMinTableBytes(0);
+        }
+        mutations = new Mutations(
                 mutant,
                 scheduler,
                 members.subList(1, members.size()).stream()

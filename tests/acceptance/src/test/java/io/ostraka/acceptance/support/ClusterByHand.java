@@ -105,15 +105,23 @@ public final class ClusterByHand implements AutoCloseable {
                 .close();
     }
 
-    public List<MemberProcess> processes(String set) { return sets.get(set); }
+    public List<MemberProcess> processes(String set) {
+        return sets.get(set);
+    }
 
-/** Starts a stopped member of a shard again. */
-public void restart(String shard, int member) {
-List<MemberProcess> members = sets.get(shard);
-members.set(member, start(MemberProcess.Kind.SHARD, shard, member, members.get(member).port()));
-}
+    /** Starts a stopped member of a shard again. */
+    public void restart(String shard, int member) {
+        List<MemberProcess> members = sets.get(shard);
+        members.set(
+                member,
+                start(
+                        MemberProcess.Kind.SHARD,
+                        shard,
+                        member,
+                        members.get(member).port()));
+    }
 
-/** Stops all config servers. */
+    /** Stops all config servers. */
     public void stopConfigServers() {
         sets.get(CONFIG).forEach(MemberProcess::close);
     }
