@@ -114,7 +114,7 @@ final class RecordCache {
 
     /** Removes the entries of records that change at {@code sequence} without passing through the cache. */
     void evict(int ident, RecordNumbers numbers, long sequence) {
-        for (long number = numbers.first(); number <= numbers.last(); number++) {
+        for (long number = numbers.first(); number <= numbers.last(); number += numbers.stride()) {
             lastWrites.set(stripe(ident, number), sequence);
             lastBlockWrites.set(blockStripe(ident, number / BlockVersion.RECORDS), sequence);
             ring(number).put(store | ident, inRing(number), sequence, RecordRing.ABSENT, 0, Integer.MAX_VALUE);

@@ -3,21 +3,30 @@ package io.ostraka.storage;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
-/** A block of consecutive record numbers. Both ends are inclusive. */
+/** Evenly spaced record numbers. Both ends are inclusive. The streams of a resharding interleave theirs. */
 @NullMarked
-public record RecordNumbers(long first, long last) {
-    static final int BYTES = 2 * Long.BYTES;
+public record RecordNumbers(long first, long last, long stride) {
+    static final int BYTES = 3 * Long.BYTES;
+
+    public RecordNumbers(long first, long last) {
+        this(first, last, 1);
+    }
 
     /** Reads the start of an array. */
     public static RecordNumbers decode(byte[] bytes) {
-        return new RecordNumbers(Keys.getLong(bytes, 0), Keys.getLong(bytes, Long.BYTES));
+        return new RecordNumbers(
+                Keys.getLong(bytes, 0), Keys.getLong(bytes, Long.BYTES), Keys.getLong(bytes, 2 * Long.BYTES));
     }
 
     public byte[] encode() {
-        return ByteBuffer.allocate(BYTES).putLong(first).putLong(last).array();
+        return ByteBuffer.allocate(BYTES)
+                .putLong(first)
+                .putLong(last)
+                .putLong(stride)
+                .array();
     }
 
     public boolean contains(long number) {
-        return number >= first && number <= last;
+        return number >= first && number <= last && (number - first) % stride == 0;
     }
 }

@@ -7,6 +7,7 @@ import io.ostraka.core.time.Clock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,21 @@ class RangeSweepTest {
     void close() {
         engine.close();
         resources.close();
+    }
+
+    @Test
+    void aDeletedRunIsFreedWithoutRewritingTheOtherFiles() {
+        List<Path> before = engine.files().tables();
+        try (Batch batch = engine.batch()) {
+            batch.deleteRecordRun(LongStream.rangeClosed(3 * PER_FILE + 1, 6 * PER_FILE)
+                    .mapToObj(RecordId::of)
+                    .map(RECORDS::key)
+                    .toList());
+            engine.writeUnlogged(batch);
+        }
+        assertThat(engine.property("num-entries-active-mem-table")).isOne();
+        sweep(RangeSweep.Target.DELETED_KEYS);
+        assertThat(engine.files().tables()).hasSize(7).isSubsetOf(before);
     }
 
     @Test

@@ -113,6 +113,20 @@ class TableIngestionTest {
     }
 
     @Test
+    void aCrashKeepsTheInterleavedRecordsOfAnotherStream() throws IOException {
+        write(batch -> batch.ingest(table(2, 2)));
+        engine.close();
+        open();
+        RecordTable odd = engine.files()
+                .buildTable(7, new RecordNumbers(1, 3, 2), new TreeMap<>(Map.of(id(1), DOCUMENT, id(3), DOCUMENT)))
+                .orElseThrow();
+        write(batch -> batch.ingest(odd));
+        assertThat(engine.files().ingestedTables()).isOne();
+        copyAsCrashed("crashed");
+        assertThat(numbersIn("crashed")).containsExactly(2L);
+    }
+
+    @Test
     void aCrashAfterTheFlushKeepsTheRecords() throws IOException {
         write(batch -> batch.ingest(table(1, 2)));
         engine.files().freeze();

@@ -17,8 +17,8 @@
  * <tr><th>key</th><th>value</th></tr>
  * <tr><td>{@code p}</td><td>version (1), incarnation (16), term (8), index (8), cluster time (8), highest ident (4), 1 if the writer keeps history (1)</td></tr>
  * <tr><td>{@code c} + ident (4)</td><td>the collection's entry, see {@code node.catalog}</td></tr>
- * <tr><td>{@code i} + record key</td><td>the storage layer's marker of an unfinished ingestion: first and last record number (8 each), last record key; data format 7</td></tr>
- * <tr><td>{@code t} + ident (4)</td><td>only in undo records: the first and last number (8 each) of records ingested below the highest number; data format 7</td></tr>
+ * <tr><td>{@code i} + record key</td><td>the storage layer's marker of an unfinished ingestion: first and last record number and stride (8 each), last record key; data format 7</td></tr>
+ * <tr><td>{@code t} + ident (4)</td><td>only in undo records: the first and last number and the stride (8 each) of records ingested below the highest number; data format 7</td></tr>
  * <tr><td>{@code g} + ident (4)</td><td>the earliest cluster time (8) at which the collection can be read after a purge; data format 7</td></tr>
  * <tr><td>{@code n} + ident (4)</td><td>version (1), number, bytes and checksum sum (8 each) of all and of the unowned documents, optional highest record number (8), optional bytes of deleted documents that this member has not compacted (8)</td></tr>
  * <tr><td>{@code s} + ident (4) + record number (8)</td><td>the key of the oplog entry that refers to the record; data format 4</td></tr>

@@ -253,7 +253,7 @@ public final class ProposalCodec {
             case INGEST ->
                 new Change.Ingest(new RecordTable(
                         ident(source),
-                        new RecordNumbers(source.number(), source.number()),
+                        new RecordNumbers(source.number(), source.number(), source.number()),
                         id(source),
                         id(source),
                         (int) source.signed(),
@@ -304,6 +304,7 @@ public final class ProposalCodec {
         sink.number(table.ident());
         sink.number(table.numbers().first());
         sink.number(table.numbers().last());
+        sink.number(table.numbers().stride());
         sink.bytes(table.lowest().toByteArray());
         sink.bytes(table.highest().toByteArray());
         sink.signed(table.checksum());

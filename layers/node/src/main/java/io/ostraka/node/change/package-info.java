@@ -39,7 +39,7 @@
  * <tr><td>16 event step</td><td>the step; data format 6</td></tr>
  * <tr><td>17 patch record</td><td>ident, record id bytes, delta bytes, CRC32C of the result as zigzag; data format 6</td></tr>
  * <tr><td>18 separate entries</td><td>the number of document rows; data format 6</td></tr>
- * <tr><td>19 ingest</td><td>ident, first and last record number, lowest and highest record id bytes, CRC32C as zigzag, table file bytes; data format 7</td></tr>
+ * <tr><td>19 ingest</td><td>ident, first and last record number, their stride, lowest and highest record id bytes, CRC32C as zigzag, table file bytes; data format 7</td></tr>
  * <tr><td>23 purge</td><td>ident, horizon (8 bytes big-endian), 1 if contiguous or 0; data format 7</td></tr>
  * </table>
  *

@@ -15,6 +15,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.TablePacker;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UnsortedSeries;
 import io.ostraka.node.write.WriteLimits;
@@ -76,7 +77,7 @@ public final class ReshardWriter {
      * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
      */
     public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
-        return write(batch -> documents.forEach(batch::insertCloned), progress, operation);
+        return write(batch -> batch.insertCloned(documents), progress, operation);
     }
 
     /** Applies the donor's changes in order and stores the progress document, in one proposal. */
@@ -183,15 +184,22 @@ public final class ReshardWriter {
             return now.computeIfAbsent(id, asked -> view.document(target, asked).orElseThrow());
         }
 
-        void insertCloned(RawDocument document) {
-            WriteLimits.checkKeyBytes(changes.bytes());
-            unsorted.inspect(target, document);
-            changes.copy(
-                    target,
-                    next(view, target, document),
-                    document,
-                    parts.indexer().keys(target, document));
-            inserted++;
+        /** Only a batch that arrives in the copy's order becomes a table file. Other files would overlap and stay in level 0. */
+        void insertCloned(List<RawDocument> documents) {
+            boolean sorted = target.order().isPresent() || stream.donors == 1;
+            RecordId previous = RecordId.START;
+            for (RawDocument document : documents) {
+                WriteLimits.checkKeyBytes(changes.bytes());
+                unsorted.inspect(target, document);
+                RecordId id = next(view, target, document);
+                changes.copy(target, id, document, parts.indexer().keys(target, document));
+                sorted &= previous.compareTo(id) < 0;
+                previous = id;
+            }
+            inserted += documents.size();
+            if (sorted) {
+                TablePacker.pack(parts, target, changes);
+            }
         }
 
         private void put(RawDocument document) {

@@ -37,7 +37,7 @@ public final class TablePacker {
     /**
      * Packs the records if that is allowed and worthwhile. Their oplog entries, if any, then omit the documents.
      *
-     * @param changes not yet encoded, and so far only inserts into the collection, with consecutive ascending record numbers
+     * @param changes not yet encoded, and so far only inserts into the collection, with evenly spaced ascending record numbers
      */
     public static void pack(WriteParts parts, CollectionEntry collection, ChangeList changes) {
         List<Change.PutRecord> puts = changes.soFar().stream()
@@ -47,13 +47,14 @@ public final class TablePacker {
         if (!packs(parts, puts.stream().mapToLong(put -> put.document().size()).sum())) {
             return;
         }
-        RecordNumbers numbers = new RecordNumbers(
-                puts.getFirst().id().number(), puts.getLast().id().number());
+        long first = puts.getFirst().id().number();
+        long stride = puts.size() == 1 ? 1 : puts.get(1).id().number() - first;
+        RecordNumbers numbers = new RecordNumbers(first, puts.getLast().id().number(), stride);
         SortedMap<RecordId, RawDocument> records = new TreeMap<>();
         for (Change.PutRecord put : puts) {
             Check.that(
-                    put.collection() == collection.ident() && put.id().number() == numbers.first() + records.size(),
-                    "a table holds consecutive record numbers of one collection");
+                    put.collection() == collection.ident() && put.id().number() == first + stride * records.size(),
+                    "a table holds evenly spaced record numbers of one collection");
             records.put(put.id(), put.document());
         }
         parts.views()
