@@ -163,8 +163,13 @@ final class VersionedBatch {
         batch.delete(Family.INDEX, key);
     }
 
-    /** An entry without a record's write is from an index build, and no read uses that index at an earlier time. */
+    /**
+     * An entry that follows no record's write is from an index build, whose index no earlier read uses, or belongs to a table, which is hidden by its numbers.
+     */
     private boolean entryNeedsUndo(int index, RecordId id) {
+        if (countersBefore.isEmpty()) {
+            return false;
+        }
         Optional<CollectionEntry> collection = catalog.byIndex(index);
         return collection.isPresent() && needsUndo(collection.get().ident(), id);
     }

@@ -93,10 +93,15 @@ public final class ProposalCodec {
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
                 case Change.DocumentRow row ->
                     row.key().size()
+                            + row.id().toByteArray().length
                             + row.update().map(RawDocument::size).orElse(0)
                             + row.before().map(RawDocument::size).orElse(0)
                             + 24;
-                case Change.PutEntry put -> put.key().bytes().length + 24;
+                case Change.PutEntry put ->
+                    put.key().bytes().length
+                            + put.key().typeBits().length
+                            + put.id().toByteArray().length
+                            + 16;
                 case Change.DeleteEntry delete -> delete.key().bytes().length + 24;
                 case Change.DeleteRecord _,
                         Change.Purge _,

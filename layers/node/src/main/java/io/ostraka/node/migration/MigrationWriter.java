@@ -171,7 +171,8 @@ public final class MigrationWriter {
             CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
             return Optional.of(new Pending(
                     incoming.here.keySet(), fate.thenApply(_ -> parts.clock().nanos() - began), () -> {
-                        parts.proposer().await(locks, fate, changes, operation);
+                        // Keeping the changes until the commit would make the garbage collector copy them.
+                        parts.proposer().await(locks, fate, parts.changes(), operation);
                         return grown;
                     }));
         } finally {

@@ -2,7 +2,6 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.migration.MigrationWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,10 +11,11 @@ import org.jspecify.annotations.NullMarked;
 /** Collects a donor's batches until they fill a table file. Not thread-safe. */
 @NullMarked
 final class CloneBuffer {
-    /** Four of the donor's usual batches reach this. Clients' writes wait while a table and its index entries are applied. */
+    /** Four of the donor's usual batches reach this. */
     private static final int FULL_BYTES = 7 << 19;
 
-    private static final int FULL_DOCUMENTS = 4_000;
+    /** Clients' writes wait while a table is applied, and its index entries take most of that time. */
+    private static final int FULL_ENTRIES = 7_000;
 
     /** Clients' writes also wait while a table replicates, so a slow link gets smaller ones. */
     private static final long TARGET_COMMIT_NANOS = 250_000_000;
@@ -24,7 +24,8 @@ final class CloneBuffer {
     private static final long MAX_AGE_NANOS = 2_000_000_000;
 
     private final ShardKey key;
-    private final Clock clock;
+    private final int fullDocuments;
+
     private List<MigrationWriter.Cloned> documents = new ArrayList<>();
     private long bytes;
     private long startedNanos;
@@ -38,9 +39,9 @@ final class CloneBuffer {
     /** The highest shard key before the buffered documents. */
     private byte[] highestWritten = highestKey;
 
-    CloneBuffer(ShardKey key, Clock clock) {
+    CloneBuffer(ShardKey key, int indexes) {
+        fullDocuments = FULL_ENTRIES / indexes;
         this.key = key;
-        this.clock = clock;
     }
 
     /** Reports a document that an earlier attempt left in the range. */
@@ -53,9 +54,9 @@ final class CloneBuffer {
     }
 
     /** Adds a batch in any order. In shard key order, few of its documents can have been cloned before. */
-    void add(List<RawDocument> batch) {
+    void add(List<RawDocument> batch, long nowNanos) {
         if (documents.isEmpty()) {
-            startedNanos = clock.nanos();
+            startedNanos = nowNanos;
             highestWritten = highestKey;
         }
         for (RawDocument document : batch) {
@@ -70,10 +71,8 @@ final class CloneBuffer {
         return bytes;
     }
 
-    boolean isFull() {
-        return bytes >= targetBytes
-                || documents.size() >= FULL_DOCUMENTS
-                || clock.nanos() - startedNanos >= MAX_AGE_NANOS;
+    boolean isFull(long nowNanos) {
+        return bytes >= targetBytes || documents.size() >= fullDocuments || nowNanos - startedNanos >= MAX_AGE_NANOS;
     }
 
     List<MigrationWriter.Cloned> take() {

@@ -55,7 +55,7 @@ final class MigrationRecipient extends CopyStream {
     private static final int MAX_FAILURES = 5;
 
     /** Storing the position stalls the pipeline. A restarted job clones up to this many batches again. */
-    private static final int BATCHES_PER_POSITION = 8;
+    private static final int BATCHES_PER_POSITION = 16;
 
     /** What the donor sends with its request. */
     record Request(
@@ -94,7 +94,12 @@ final class MigrationRecipient extends CopyStream {
         super(parts, Optional.empty(), MAX_FAILURES);
         this.parts = parts;
         this.request = request;
-        buffer = new CloneBuffer(request.key, parts.clock());
+        buffer = new CloneBuffer(
+                request.key,
+                1
+                        + (int) request.indexes.stream()
+                                .filter(index -> !index.isId())
+                                .count());
     }
 
     private Namespace namespace() {
@@ -311,9 +316,10 @@ final class MigrationRecipient extends CopyStream {
 
     @Override
     protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
-        buffer.add(batch.documents());
+        long now = parts.clock().nanos();
+        buffer.add(batch.documents(), now);
         buffered = Optional.of(position);
-        if (position.cloned() || buffer.isFull()) {
+        if (position.cloned() || buffer.isFull(now)) {
             writeBuffer(position);
             if (!mayDefer) {
                 awaitInFlight();
