@@ -282,7 +282,7 @@ class ReversibleReshardingTest {
         ChangeList changes = shard.unseenWrites().changes();
         changes.copy(
                 entry,
-                shard.terms().current().nextRecord(entry),
+                shard.terms().current().nextRecord(entry, orphan),
                 orphan,
                 shard.indexer().keys(entry, orphan));
         propose(shard, changes);
