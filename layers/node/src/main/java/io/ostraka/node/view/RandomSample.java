@@ -46,7 +46,7 @@ final class RandomSample {
         long population = view.totals(collection).owned();
         long probes = population / DOCUMENTS_PER_PROBE;
         Set<RecordId> drawn = new LinkedHashSet<>();
-        try (RecordNumbers numbers = new RecordNumbers(view, collection)) {
+        try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
             long first = numbers.first();
             if (sample.count() > probes || first == 0) {
                 return Optional.empty();

@@ -128,7 +128,7 @@ public final class View implements AutoCloseable {
         return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
     }
 
-    /** Returns the ID that the record with a number has, if it exists. See {@link RecordNumbers} for past snapshots. */
+    /** Returns the ID that the record with a number has, if it exists. See {@link RecordsByNumber} for past snapshots. */
     Optional<RecordId> locate(ReadableCollection collection, long number) {
         RecordId numbered = RecordId.of(number);
         return collection.order().isEmpty()

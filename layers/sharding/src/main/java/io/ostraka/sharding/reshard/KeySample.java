@@ -8,7 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.RecordNumbers;
+import io.ostraka.node.view.RecordsByNumber;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.Indexer;
@@ -93,7 +93,7 @@ final class KeySample {
             }
             Totals totals = view.totals(collection);
             try (Rows rows = view.records(collection);
-                    RecordNumbers numbers = new RecordNumbers(view, collection)) {
+                    RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
                 if (totals.owned() <= count) {
                     for (boolean valid = rows.first(); valid; valid = rows.next()) {
                         var _ = offer(collection, rows, consumer);

@@ -2,7 +2,7 @@ package io.ostraka.node.command.maintenance;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.RecordNumbers;
+import io.ostraka.node.view.RecordsByNumber;
 import io.ostraka.node.view.View;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ record RecordRanges(List<RecordId> starts) {
     /** Evenly spaced numbers are a sample of the keys in either layout. */
     static RecordRanges of(View view, ReadableCollection collection) {
         Set<RecordId> starts = new TreeSet<>(Set.of(RecordId.START));
-        try (RecordNumbers numbers = new RecordNumbers(view, collection)) {
+        try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
             long first = numbers.first();
             long last = numbers.last();
             long width = Math.max(MIN_WIDTH, (last - first) / MAX_COUNT + 1);

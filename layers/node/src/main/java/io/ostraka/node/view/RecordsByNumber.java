@@ -13,12 +13,12 @@ import org.jspecify.annotations.NullMarked;
  * deleted since. Not thread-safe.
  */
 @NullMarked
-public final class RecordNumbers implements AutoCloseable {
+public final class RecordsByNumber implements AutoCloseable {
     private final RecordStore store;
     private final boolean hasLocators;
     private final Rows rows;
 
-    public RecordNumbers(View view, ReadableCollection collection) {
+    public RecordsByNumber(View view, ReadableCollection collection) {
         store = new RecordStore(collection.ident());
         hasLocators = collection.order().isPresent();
         // A locator has the key that its record would have in insertion order.
