@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * <p>A task works on its own threads in short steps, and calls {@code pace} between two steps, while it holds no lock
  * that a client may need. While clients are active, all tasks pause together now and then. The latency during such a
  * probe is the baseline. The share of time in which tasks may work shrinks while latency exceeds the baseline by more
- * than the allowed slowdown, and grows otherwise.
+ * than the allowed slowdown, and grows otherwise. The slowdown is relative to the baseline, or to the interval between
+ * requests if that is longer.
  */
 @NullMarked
 public final class BackgroundScheduler {
@@ -20,6 +21,13 @@ public final class BackgroundScheduler {
 
     private static final double MIN_SHARE = 0.2;
     private static final double SHARE_FACTOR = 1.4;
+
+    /** Small steps cost more in total, so they begin only after two slow windows. */
+    private static final double YIELDING_SHARE = 0.6;
+
+    /** Limits the delay that rare requests must accept. */
+    private static final long MAX_INTERVAL_NANOS = 20_000_000;
+
     private static final long WINDOW_NANOS = 250_000_000;
     private static final long PROBE_NANOS = 100_000_000;
     private static final long PROBE_INTERVAL_NANOS = 2_000_000_000;
@@ -70,7 +78,7 @@ public final class BackgroundScheduler {
 
     /** Whether background work is being slowed for clients, so that tasks should prefer small steps. */
     public synchronized boolean isYielding() {
-        return share < 1 && clock.nanos() - lastStepEnd < EXPIRY_NANOS;
+        return share < YIELDING_SHARE && clock.nanos() - lastStepEnd < EXPIRY_NANOS;
     }
 
     /** Ends a step that began at a {@link Clock#nanos} time, and pauses for up to half a second if clients need it. */
@@ -114,10 +122,15 @@ public final class BackgroundScheduler {
 
     private void endWindow(Reading now) {
         double latency = now.latencySince(windowStart);
-        boolean slowed = baseline > 0 && latency > baseline * (1 + slowdownPercent / 100.0);
+        // A delay that is short beside the interval between requests builds no queue, even if it doubles a cached read.
+        long interval = Math.min(
+                MAX_INTERVAL_NANOS,
+                (now.nanos() - windowStart.nanos()) / Math.max(1, now.requests() - windowStart.requests()));
+        double allowedDelay = Math.max(baseline, (double) interval) * slowdownPercent / 100.0;
+        boolean slowed = baseline > 0 && latency > baseline + allowedDelay;
         share = Math.clamp(slowed ? share / SHARE_FACTOR : share * SHARE_FACTOR, MIN_SHARE, 1);
         windowStart = now;
-        if (latency > 0 && now.nanos() - probeEnd >= PROBE_INTERVAL_NANOS) {
+        if (latency > allowedDelay && now.nanos() - probeEnd >= PROBE_INTERVAL_NANOS) {
             probing = true;
             probeEnd = now.nanos() + PROBE_NANOS;
         }

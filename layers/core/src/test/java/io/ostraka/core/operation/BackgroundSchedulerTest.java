@@ -11,14 +11,15 @@ import org.junit.jupiter.api.Test;
 class BackgroundSchedulerTest {
     private static final long MILLI = 1_000_000;
 
-    /** Finishes one client request in each millisecond that passes. */
+    /** Finishes one client request in each interval that passes. */
     private final class ClientClock implements Clock {
         private long now;
         private long pausedLatency;
+        private long interval = MILLI;
 
         void advance(long nanos, long latency) {
             for (long end = now + nanos; now < end; now += MILLI) {
-                if (latency > 0) {
+                if (latency > 0 && now % interval == 0) {
                     scheduler.recordLatency(latency);
                 }
             }
@@ -76,6 +77,19 @@ class BackgroundSchedulerTest {
         assertThat(share(1, 1.6)).isBetween(0.35, 0.55);
         scheduler.allowSlowdown(100);
         assertThat(share(1, 1.6)).isGreaterThan(0.9);
+    }
+
+    @Test
+    void acceptsDelaysThatAreShortBesideTheIntervalBetweenRequests() {
+        clock.interval = 7 * MILLI;
+        assertThat(share(0.3, 1.5)).isEqualTo(1);
+        assertThat(share(0.3, 30)).isLessThan(0.3);
+    }
+
+    @Test
+    void protectsRareRequestsToo() {
+        clock.interval = 70 * MILLI;
+        assertThat(share(1, 15)).isLessThan(0.7);
     }
 
     @Test
