@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -146,6 +148,29 @@ public final class ReadView implements AutoCloseable {
 
     ValueReader values() {
         return engine.values();
+    }
+
+    /** Reads records of this snapshot on any thread. Returns a value's size, or a negative number if it is absent. */
+    interface RecordSource {
+        int read(byte[] key, byte[] buffer, boolean cacheBlocks);
+    }
+
+    /** Keeps the snapshot open while {@code reads} runs, so that its threads need no lock. Ignores layers. */
+    void readRecords(Consumer<RecordSource> reads) {
+        synchronized (base) {
+            base.check();
+            try (ReadOptions uncached =
+                    new ReadOptions().setSnapshot(shared.snapshot).setFillCache(false)) {
+                reads.accept((key, buffer, cacheBlocks) -> {
+                    try {
+                        return database.get(
+                                engine.handle(Family.RECORDS), cacheBlocks ? shared.options : uncached, key, buffer);
+                    } catch (RocksDBException e) {
+                        throw engine.readFailed("A storage read failed", e);
+                    }
+                });
+            }
+        }
     }
 
     private synchronized int read(Family family, byte[] key, byte[] buffer) {

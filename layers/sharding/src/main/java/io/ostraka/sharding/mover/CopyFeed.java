@@ -53,6 +53,10 @@ public abstract class CopyFeed {
             bytesLeft = bytes;
         }
 
+        int bytesLeft() {
+            return bytesLeft;
+        }
+
         /** Records an examined position, with its document if the recipient gets it. Returns whether there is room for more. */
         public boolean add(byte[] position, Optional<RawDocument> document) {
             last = position;

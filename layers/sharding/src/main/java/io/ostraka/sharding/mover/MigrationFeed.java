@@ -61,15 +61,16 @@ final class MigrationFeed extends CopyFeed {
         ShardKey key = key(entry);
         checkScannable(entry, key);
         Predicate<RecordId> included = donation.cloneLimit().included(view, entry);
-        KeyIndex.Visitor visitor =
-                (position, id) -> batch.add(position, included.test(id) ? view.document(entry, id) : Optional.empty());
         if (entry.capped().isPresent()) {
-            return inInsertionOrder(view, entry, after, visitor);
+            return inInsertionOrder(
+                    view,
+                    entry,
+                    after,
+                    (position, id) ->
+                            batch.add(position, included.test(id) ? view.document(entry, id) : Optional.empty()));
         }
-        return KeyIndex.of(entry, key)
-                .orElseThrow(
-                        () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
-                .walk(view, donation.range(), after, visitor);
+
+        return new RangeReader(view, entry, donation.range(), included, batch).read(key, after, parts.clock());
     }
 
     /** Earlier releases could shard a moved collection in which the scan finds the wrong documents for a range. */

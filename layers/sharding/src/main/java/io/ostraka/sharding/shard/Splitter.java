@@ -84,6 +84,9 @@ public final class Splitter implements AutoCloseable {
     /** RocksDB's estimates are too coarse for the index of a collection with fewer documents. */
     private static final long MIN_ESTIMATED_DOCUMENTS = 20_000;
 
+    /** Smaller chunks are cheap to scan, and their estimates are coarse. */
+    private static final long MIN_ESTIMATED_CHUNK_BYTES = 8 << 20;
+
     private static final int ENTRIES_PER_STEP = 20_000;
 
     /** A chunk by its collection and lower end. */
@@ -402,6 +405,13 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
+    /** A scan in shard key order reads whole documents, so a written or received chunk is estimated first. */
+    private boolean needsScan(KnownPlacement known, Chunk chunk, ChunkId id) {
+        return known.chunkBytes() < MIN_ESTIMATED_CHUNK_BYTES
+                || jumboMarks.containsKey(id)
+                || !seemsToFit(known, chunk);
+    }
+
     /** A jumbo chunk with one key cannot be split. It can only shrink, so the interval between its scans doubles. */
     private boolean skipsJumbo(KnownPlacement known, Chunk chunk, ChunkId id) {
         JumboMark mark = jumboMarks.get(id);
@@ -458,7 +468,7 @@ public final class Splitter implements AutoCloseable {
                 || !ChunkId.of(id.namespace, chunk).equals(id)) {
             return;
         }
-        if (known.get().autosplit() && !skipsJumbo(known.get(), chunk, id)) {
+        if (known.get().autosplit() && !skipsJumbo(known.get(), chunk, id) && needsScan(known.get(), chunk, id)) {
             long chunkBytes = known.get().chunkBytes();
             long bytes = split(table.get(), chunk, chunkBytes, writes != null && writes.isRising());
             if (bytes < chunkBytes) {
