@@ -37,6 +37,7 @@ public final class Main {
             ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
+                   ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer

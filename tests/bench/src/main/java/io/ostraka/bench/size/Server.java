@@ -24,7 +24,7 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** A replica set member of Ostraka or MongoDB whose directory can outlast its process. Linux only. */
+/** A member or router of Ostraka or MongoDB whose directory can outlast its process. Linux only. */
 @NullMarked
 final class Server implements AutoCloseable {
 
@@ -34,6 +34,7 @@ final class Server implements AutoCloseable {
     final String host;
     final MongoClient client;
     private final Process process;
+    private final String replicaSet;
 
     Server(List<String> program, Path directory, int port, String... options) throws IOException {
         this.directory = Files.createDirectories(directory);
@@ -41,21 +42,17 @@ final class Server implements AutoCloseable {
         // Fails if the port is taken, so that the client cannot reach another server.
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         List<String> command = new ArrayList<>(program);
-        command.addAll(List.of(
-                "--replSet",
-                "rs",
-                "--bind_ip",
-                "127.0.0.1",
-                "--port",
-                Integer.toString(port),
-                "--dbpath",
-                directory.toString(),
-                "--oplogSize",
-                "990"));
+        command.addAll(List.of("--bind_ip", "127.0.0.1", "--port", Integer.toString(port)));
         command.addAll(List.of(options));
-        if (!command.contains("--wiredTigerCacheSizeGB")) {
-            command.addAll(List.of("--wiredTigerCacheSizeGB", "0.5"));
+        if (!command.contains("--configdb")) {
+            command.addAll(List.of("--dbpath", directory.toString(), "--oplogSize", "990"));
+            Map.of("--replSet", "rs", "--wiredTigerCacheSizeGB", "0.5").forEach((option, value) -> {
+                if (!command.contains(option)) {
+                    command.addAll(List.of(option, value));
+                }
+            });
         }
+        replicaSet = command.contains("--replSet") ? command.get(command.indexOf("--replSet") + 1) : "";
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(Path.of(directory + ".log").toFile());
@@ -74,7 +71,7 @@ final class Server implements AutoCloseable {
     }
 
     String configuration(int version, Server... others) {
-        return "{_id: 'rs', version: " + version + ", members: "
+        return "{_id: '" + replicaSet + "', version: " + version + ", members: "
                 + IntStream.rangeClosed(0, others.length)
                         .mapToObj(id -> "{_id: " + id + ", host: '" + (id == 0 ? host : others[id - 1].host) + "'}")
                         .toList()
@@ -142,6 +139,10 @@ final class Server implements AutoCloseable {
 
     long deviceReadBytes() throws IOException {
         return counter("io", "read_bytes:");
+    }
+
+    long deviceWrittenBytes() throws IOException {
+        return counter("io", "write_bytes:");
     }
 
     private long counter(String file, String name) throws IOException {

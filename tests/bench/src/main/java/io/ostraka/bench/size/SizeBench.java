@@ -20,23 +20,32 @@ public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
     private static final List<String> CASES =
             List.of("uncached", "files", "collections", "apply", "expiry", "failover");
+    private static final List<String> MOVE_CASES = List.of("add", "grow");
 
     private SizeBench() {}
 
-    /** Takes MongoDB's program directory, and the cases to run. */
+    /** Takes MongoDB's program directory, the cases to run, and any {@link MoveSettings}. */
     public static void run(List<String> arguments) throws IOException {
-        List<String> cases = arguments.size() > 1 ? arguments.subList(1, arguments.size()) : CASES;
+        List<String> named =
+                arguments.stream().skip(1).filter(word -> !word.contains("=")).toList();
+        List<String> options =
+                arguments.stream().skip(1).filter(word -> word.contains("=")).toList();
+        List<String> cases = named.isEmpty() ? CASES : named;
         if (arguments.isEmpty()
                 || !Files.isExecutable(Path.of(arguments.getFirst(), "mongod"))
-                || !CASES.containsAll(cases)) {
-            throw new IllegalArgumentException(
-                    "Name the directory that contains MongoDB's mongod, then any of " + CASES);
+                || !cases.stream()
+                        .allMatch(name -> MOVE_CASES.contains(name) || (CASES.contains(name) && options.isEmpty()))) {
+            throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod, then any of " + CASES
+                    + ", or of " + MOVE_CASES + " with " + MoveSettings.USAGE);
         }
+        MoveSettings settings = MoveSettings.parse(Path.of(arguments.getFirst()), options);
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         for (String name : cases) {
             deleteData();
             switch (name) {
                 case "uncached" -> UncachedCase.run(Path.of(arguments.getFirst()));
+                case "add" -> MoveCases.addShard(settings);
+                case "grow" -> MoveCases.growAndShrink(settings);
                 case "files" -> ManyFilesCase.run();
                 case "collections" -> ManyCollectionsCase.run();
                 case "apply" -> ReplicationCases.applyShare();
@@ -63,14 +72,14 @@ public final class SizeBench {
 
     private static Server start(String memory, int number, String... options) throws IOException {
         return new Server(
-                List.of(
-                        "env",
-                        "OSTRAKA_MEMORY=" + memory,
-                        System.getProperty("ostraka.launcher", "./ostraka"),
-                        "mongod"),
+                launcher(memory, "mongod"),
                 ROOT.resolve("ostraka").resolve(Integer.toString(number)),
                 port(number),
                 options);
+    }
+
+    static List<String> launcher(String memory, String program) {
+        return List.of("env", "OSTRAKA_MEMORY=" + memory, System.getProperty("ostraka.launcher", "./ostraka"), program);
     }
 
     static void deleteData() throws IOException {

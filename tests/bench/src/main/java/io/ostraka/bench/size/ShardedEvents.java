@@ -1,0 +1,133 @@
+package io.ostraka.bench.size;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Indexes;
+import com.mongodb.client.model.InsertManyOptions;
+import com.mongodb.client.model.Updates;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.Check;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** A sharded collection of {@link Events} with two more indexes. One large tenant has 0.7% of them. */
+@NullMarked
+final class ShardedEvents {
+    static final String NAMESPACE = "bench.events";
+    static final int EVENT_BYTES = RawDocument.of(Events.event(0)).size();
+
+    private static final int LARGE_TENANT = 10_000;
+    private static final int LARGE_TENANT_INTERVAL = 143;
+
+    /** The fields of {@code shardCollection} and {@code reshardCollection} that select the key and the layout. */
+    final String keyAndLayout;
+
+    private final ShardedCluster cluster;
+    private final MongoCollection<BsonDocument> events;
+    private final long count;
+
+    ShardedEvents(ShardedCluster cluster, boolean hashed) {
+        this.cluster = cluster;
+        events = cluster.router.collection("events");
+        count = (long) cluster.settings.megabytes() * Events.BATCH;
+        keyAndLayout = (hashed ? "key: {_id: 'hashed'}" : "key: {tenant: 1, _id: 1}")
+                + (cluster.isMongodb() ? "" : ", layout: '" + cluster.system + "'");
+    }
+
+    private static BsonDocument withTenant(long number, BsonDocument event) {
+        return number % LARGE_TENANT_INTERVAL == 0 ? event.append("tenant", new BsonInt32(LARGE_TENANT)) : event;
+    }
+
+    void load() throws IOException {
+        cluster.router.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
+        cluster.router.admin("{shardCollection: '" + NAMESPACE + "', " + keyAndLayout + "}");
+        events.createIndex(Indexes.ascending("user"));
+        events.createIndex(Indexes.ascending("at"));
+        boolean largeCache = cluster.isMongodb() && cluster.settings.fastLoad();
+        if (largeCache) {
+            resizeCache(4_096);
+        }
+        ShardedCluster.Usage before = cluster.usage();
+        long start = System.nanoTime();
+        AtomicLong next = new AtomicLong();
+        Clients.inParallel(4, _ -> {
+            for (long first = next.getAndAdd(Events.BATCH); first < count; first = next.getAndAdd(Events.BATCH)) {
+                events.insertMany(
+                        LongStream.range(first, first + Events.BATCH)
+                                .mapToObj(number -> withTenant(number, Events.event(number)))
+                                .toList(),
+                        new InsertManyOptions().ordered(false));
+            }
+        });
+        double seconds = SizeBench.secondsSince(start);
+        cluster.onMembers("{fsync: 1}");
+        if (largeCache) {
+            resizeCache(cluster.settings.cacheMegabytes());
+        }
+        cluster.awaitIdle();
+        ShardedCluster.Usage after = cluster.usage();
+        SizeBench.print(
+                "  Load%s: %.1f s; until idle, %.1f CPU seconds and %.1f GB written per GB",
+                largeCache ? " with a 4 GB cache" : "",
+                seconds,
+                (after.cpuMillis() - before.cpuMillis()) / 1e3,
+                (double) (after.writtenBytes() - before.writtenBytes()) / count / EVENT_BYTES);
+    }
+
+    private void resizeCache(int megabytes) {
+        cluster.onMembers("{setParameter: 1, wiredTigerEngineRuntimeConfig: 'cache_size=" + megabytes + "M'}");
+    }
+
+    void scanLargeTenant() throws IOException {
+        long before = cluster.usage().readBytes();
+        long start = System.nanoTime();
+        // The second condition makes the server read every document.
+        long found = events.countDocuments(Filters.and(Filters.eq("tenant", LARGE_TENANT), Filters.gte("status", 0)));
+        SizeBench.print(
+                "  Scan of a tenant of %.1f MB: %.1f MB read in %.2f s",
+                found * EVENT_BYTES / 1e6, (cluster.usage().readBytes() - before) / 1e6, SizeBench.secondsSince(start));
+    }
+
+    private BsonDocument anyKey(SplittableRandom random) {
+        long number = random.nextLong(count);
+        return withTenant(number, Events.key(number));
+    }
+
+    void find(SplittableRandom random) {
+        Check.that(events.find(anyKey(random)).first() != null, "every event is found");
+    }
+
+    /** One operation in five is an update. */
+    void findOrUpdate(SplittableRandom random) {
+        if (random.nextInt(5) > 0) {
+            find(random);
+        } else {
+            Check.that(
+                    events.updateOne(anyKey(random), Updates.inc("views", 1)).getModifiedCount() == 1,
+                    "every event is updated");
+        }
+    }
+
+    /** Returns the bytes that these shards own. */
+    long bytesOn(List<String> shards) {
+        Document distribution = cluster.router
+                .client
+                .getDatabase("admin")
+                .aggregate(List.of(
+                        Document.parse("{$shardedDataDistribution: {}}"),
+                        new Document("$match", new Document("ns", NAMESPACE))))
+                .first();
+        return Objects.requireNonNull(distribution).getList("shards", Document.class).stream()
+                .filter(shard -> shards.contains(shard.getString("shardName")))
+                .mapToLong(shard -> shard.get("numOwnedDocuments", Number.class).longValue() * EVENT_BYTES)
+                .sum();
+    }
+}
