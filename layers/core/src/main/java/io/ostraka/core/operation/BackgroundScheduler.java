@@ -143,7 +143,8 @@ public final class BackgroundScheduler {
         Reading now = read();
         double latency = now.latencySince(windowStart);
         if (latency > 0) {
-            baseline = baseline == 0 ? latency : (baseline + latency) / 2;
+            // One stall during a probe must not excuse slow requests for many seconds.
+            baseline = baseline == 0 ? latency : Math.min(2 * baseline, (baseline + latency) / 2);
         }
         probing = false;
         windowStart = now;

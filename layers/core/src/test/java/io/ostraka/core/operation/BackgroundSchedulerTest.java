@@ -51,14 +51,18 @@ class BackgroundSchedulerTest {
 
     /** Runs a task beside clients with these latencies, and returns the share of the time in which it worked. */
     private double share(double pausedMillis, double workingMillis) {
+        return share(pausedMillis, workingMillis, 10_000);
+    }
+
+    private double share(double pausedMillis, double workingMillis, int steps) {
         clock.pausedLatency = (long) (pausedMillis * MILLI);
         long start = clock.nanos();
-        for (int step = 0; step < 10_000; step++) {
+        for (int step = 0; step < steps; step++) {
             long began = clock.nanos();
             clock.advance(10 * MILLI, (long) (workingMillis * MILLI));
             scheduler.pace(began);
         }
-        return 100_000.0 * MILLI / (clock.nanos() - start);
+        return 10.0 * steps * MILLI / (clock.nanos() - start);
     }
 
     @Test
@@ -84,6 +88,13 @@ class BackgroundSchedulerTest {
         clock.interval = 7 * MILLI;
         assertThat(share(0.3, 1.5)).isEqualTo(1);
         assertThat(share(0.3, 30)).isLessThan(0.3);
+    }
+
+    @Test
+    void aStallDuringAProbeDoesNotHideALaterSlowdown() {
+        assertThat(share(1, 1)).isGreaterThan(0.95);
+        var _ = share(500, 1, 230);
+        assertThat(share(1, 30, 300)).isLessThan(0.5);
     }
 
     @Test
