@@ -64,7 +64,8 @@ final class MoveCases {
 
     private void addOne(boolean byTenant) throws IOException {
         try (PageCacheEvictor _ = cluster.evictPages()) {
-            warmUp();
+            cluster.addShards(1);
+            warmUp(2);
             if (byTenant) {
                 events.scanLargeTenant();
             }
@@ -75,7 +76,7 @@ final class MoveCases {
                     finds.perSecond(),
                     finds.p99Millis(),
                     (cluster.usage().readBytes() - before) / 1024.0 / stepSeconds / finds.perSecond());
-            cluster.addShards(1);
+
             measure("One shard to two", List.of("shard1"), () -> balance(this::isBalanced));
         }
     }
@@ -84,8 +85,8 @@ final class MoveCases {
         List<String> added = List.of("shard3", "shard4", "shard5");
         boolean reshards = method.equals("reshard");
         try (PageCacheEvictor _ = cluster.evictPages()) {
-            warmUp();
             cluster.addShards(added.size());
+            warmUp(6);
             measure(
                     "Three shards to six (" + method + ")",
                     added,
@@ -100,8 +101,12 @@ final class MoveCases {
         }
     }
 
-    private void warmUp() {
-        var _ = Clients.run(8, cluster.settings.warmUp(), 1, events::findOrUpdate);
+    private void warmUp(int shards) {
+        if (!cluster.isMongodb()) {
+            events.rehearse(shards, cluster.settings.warmUp());
+        }
+        var _ = Clients.run(8, 2 * stepSeconds, 1, events::findOrUpdate);
+        cluster.awaitIdle();
     }
 
     private boolean isBalanced() {

@@ -10,8 +10,9 @@ import org.jspecify.annotations.NullMarked;
  * The arguments of the cases that move data.
  *
  * @param systems MongoDB, or Ostraka with a record layout
+ * @param chunkMegabytes by default 128 for 3 GB, and less in proportion
  * @param seconds the time after which balancing is stopped, and the longest wait for the cleanup
- * @param warmUp the seconds of operations before any measurement
+ * @param warmUp the seconds in which Ostraka's JVMs rehearse migrations and queries
  * @param keys the shard keys of {@code add}
  * @param methods how {@code grow} moves the data
  * @param fastLoad whether MongoDB loads with a large cache, which makes its load time incomparable
@@ -22,6 +23,7 @@ record MoveSettings(
         Path mongodb,
         List<String> systems,
         int megabytes,
+        int chunkMegabytes,
         int members,
         int seconds,
         int warmUp,
@@ -30,15 +32,17 @@ record MoveSettings(
         boolean fastLoad,
         List<String> parameters) {
     static final String USAGE =
-            "systems=shardKey,insertion,mongodb megabytes=3000 members=1 seconds=600 warmUp=40 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
+            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 members=1 seconds=600 warmUp=40 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
 
     static MoveSettings parse(Path mongodb, List<String> options) {
         Map<String, String> given = new HashMap<>();
         options.stream().map(option -> option.split("=", 2)).forEach(pair -> given.put(pair[0], pair[1]));
+        int megabytes = number(given, "megabytes", 3_000);
         MoveSettings settings = new MoveSettings(
                 mongodb,
                 choices(given, "systems", "shardKey", "insertion", "mongodb"),
-                number(given, "megabytes", 3_000),
+                megabytes,
+                number(given, "chunkMegabytes", Math.clamp(megabytes * 128L / 3_000, 1, 128)),
                 number(given, "members", 1),
                 number(given, "seconds", 600),
                 number(given, "warmUp", 40),
@@ -76,10 +80,5 @@ record MoveSettings(
     /** A sixth of the data, but at least MongoDB's minimum. */
     int cacheMegabytes() {
         return Math.max(264, megabytes * 512 / 3_000);
-    }
-
-    /** The default size for 3 GB, so that the number of migrations does not depend on the data size. */
-    int chunkMegabytes() {
-        return Math.clamp(megabytes * 128L / 3_000, 1, 128);
     }
 }

@@ -51,6 +51,9 @@ final class ShardedCluster implements AutoCloseable {
             // Its pause of a second between rounds would weigh more with smaller chunks.
             config.admin("{setParameter: 1, balancerMigrationsThrottlingMs: " + 1_000 * settings.chunkMegabytes() / 128
                     + "}");
+            // On two cores, its resharding never gets within the default of half a second of the donors.
+            config.admin("{setParameter: 1, remainingReshardingOperationTimeThresholdMillis: 5000}");
+            config.admin("{setParameter: 1, reshardingCriticalSectionTimeoutMillis: 60000}");
         }
         router = start("mongos", 1, List.of("--configdb", "cfg/" + config.host));
         router.admin("{balancerStop: 1}");

@@ -8,6 +8,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -35,11 +36,62 @@ final class ShardedEvents {
     private final long count;
 
     ShardedEvents(ShardedCluster cluster, boolean hashed) {
+        this(
+                cluster,
+                "events",
+                cluster.settings.megabytes(),
+                (hashed ? "key: {_id: 'hashed'}" : "key: {tenant: 1, _id: 1}")
+                        + (cluster.isMongodb() ? "" : ", layout: '" + cluster.system + "'"));
+    }
+
+    private ShardedEvents(ShardedCluster cluster, String name, int megabytes, String keyAndLayout) {
         this.cluster = cluster;
-        events = cluster.router.collection("events");
-        count = (long) cluster.settings.megabytes() * Events.BATCH;
-        keyAndLayout = (hashed ? "key: {_id: 'hashed'}" : "key: {tenant: 1, _id: 1}")
-                + (cluster.isMongodb() ? "" : ", layout: '" + cluster.system + "'");
+        this.keyAndLayout = keyAndLayout;
+        events = cluster.router.collection(name);
+        count = (long) megabytes * Events.BATCH;
+    }
+
+    private void create() {
+        cluster.router.admin("{shardCollection: '" + events.getNamespace() + "', " + keyAndLayout + "}");
+        events.createIndex(Indexes.ascending("user"));
+        events.createIndex(Indexes.ascending("at"));
+    }
+
+    private void insertBatch(long first) {
+        events.insertMany(
+                LongStream.range(first, first + Events.BATCH)
+                        .mapToObj(number -> withTenant(number, Events.event(number)))
+                        .toList(),
+                new InsertManyOptions().ordered(false));
+    }
+
+    /** Migrates and queries small scratch collections on all shards, so that a short run does not measure the JIT compiler. */
+    void rehearse(int shards, int seconds) {
+        ShardedEvents scratch = new ShardedEvents(cluster, "scratch", 2 * shards, keyAndLayout);
+        long start = System.nanoTime();
+        while (SizeBench.secondsSince(start) < seconds) {
+            scratch.create();
+            cluster.router.admin("{configureCollectionBalancing: 'bench.scratch', chunkSize: 128}");
+            for (long first = 0; first < scratch.count; first += Events.BATCH) {
+                scratch.insertBatch(first);
+            }
+            Object uuid = Objects.requireNonNull(cluster.config("collections")
+                            .find(Filters.eq("bench.scratch"))
+                            .first())
+                    .get("uuid");
+            for (Document chunk :
+                    cluster.config("chunks").find(Filters.eq("uuid", uuid)).into(new ArrayList<>())) {
+                int owner = Integer.parseInt(chunk.getString("shard").substring("shard".length()));
+                cluster.router
+                        .client
+                        .getDatabase("admin")
+                        .runCommand(new Document("moveChunk", "bench.scratch")
+                                .append("bounds", List.of(chunk.get("min"), chunk.get("max")))
+                                .append("to", "shard" + (owner + 1) % shards));
+            }
+            var _ = Clients.run(8, 1, 1, scratch::findOrUpdate);
+            scratch.events.drop();
+        }
     }
 
     private static BsonDocument withTenant(long number, BsonDocument event) {
@@ -48,9 +100,7 @@ final class ShardedEvents {
 
     void load() throws IOException {
         cluster.router.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
-        cluster.router.admin("{shardCollection: '" + NAMESPACE + "', " + keyAndLayout + "}");
-        events.createIndex(Indexes.ascending("user"));
-        events.createIndex(Indexes.ascending("at"));
+        create();
         boolean largeCache = cluster.isMongodb() && cluster.settings.fastLoad();
         if (largeCache) {
             resizeCache(4_096);
@@ -60,11 +110,7 @@ final class ShardedEvents {
         AtomicLong next = new AtomicLong();
         Clients.inParallel(4, _ -> {
             for (long first = next.getAndAdd(Events.BATCH); first < count; first = next.getAndAdd(Events.BATCH)) {
-                events.insertMany(
-                        LongStream.range(first, first + Events.BATCH)
-                                .mapToObj(number -> withTenant(number, Events.event(number)))
-                                .toList(),
-                        new InsertManyOptions().ordered(false));
+                insertBatch(first);
             }
         });
         double seconds = SizeBench.secondsSince(start);
