@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates ranges that are large enough to arrive as table files. */
 class TableMigrationTest {
-    private static final int DOCUMENTS = 1_500;
+    private static final int DOCUMENTS = 120;
 
     @TempDir
     Path directory;
@@ -61,7 +61,7 @@ class TableMigrationTest {
                 .mapToObj(id -> new Document("_id", id)
                         .append("k", id % 7)
                         .append("tags", List.of(id, -id))
-                        .append("padding", "x".repeat(4_000)))
+                        .append("padding", "x".repeat(30_000)))
                 .toList());
         return collection;
     }
