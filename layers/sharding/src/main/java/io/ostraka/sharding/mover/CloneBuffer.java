@@ -6,6 +6,7 @@ import io.ostraka.node.migration.MigrationWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Collects a donor's batches until they fill a table file. Not thread-safe. */
@@ -51,6 +52,14 @@ final class CloneBuffer {
 
     private void raise(byte[] shardKey) {
         highestKey = Arrays.compareUnsigned(shardKey, highestKey) > 0 ? shardKey : highestKey;
+    }
+
+    /** Divides a donor's batch evenly if it has enough documents for several tables of {@code factor} times the usual size. */
+    List<List<RawDocument>> split(List<RawDocument> batch, int factor) {
+        int count = Math.max(1, batch.size() / (factor * fullDocuments));
+        return IntStream.range(0, count)
+                .mapToObj(part -> batch.subList(part * batch.size() / count, (part + 1) * batch.size() / count))
+                .toList();
     }
 
     /** Adds a batch in any order. In shard key order, few of its documents can have been cloned before. */

@@ -317,7 +317,15 @@ final class MigrationRecipient extends CopyStream {
     @Override
     protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
         long now = parts.clock().nanos();
-        buffer.add(batch.documents(), now);
+        List<List<RawDocument>> pieces =
+                buffer.split(batch.documents(), parts.writes().proposer().bulkFactor());
+        CopyPosition before = buffered.orElseGet(
+                () -> CopyPosition.in(inFlight.map(InFlight::row).orElse(row)));
+        for (List<RawDocument> piece : pieces.subList(0, pieces.size() - 1)) {
+            buffer.add(piece, now);
+            writeBuffer(before);
+        }
+        buffer.add(pieces.getLast(), now);
         buffered = Optional.of(position);
         if (position.cloned() || buffer.isFull(now)) {
             writeBuffer(position);

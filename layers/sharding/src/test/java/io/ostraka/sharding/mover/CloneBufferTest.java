@@ -24,6 +24,14 @@ class CloneBufferTest {
     }
 
     @Test
+    void aBatchWithManyIndexEntriesIsSplitUnlessMembersAreDistant() {
+        List<RawDocument> batch = documents(new int[7_001]);
+        assertThat(buffer.split(batch, 1)).extracting(List::size).containsExactly(3_500, 3_501);
+        assertThat(buffer.split(batch, 4)).hasSize(1);
+        assertThat(buffer.split(List.of(), 1)).hasSize(1);
+    }
+
+    @Test
     void onlyKeysAboveAllWrittenOnesAreKnownToBeNew() {
         buffer.stored(documents(5).getFirst());
         buffer.add(documents(4, 5, 9, 7), 0);

@@ -106,7 +106,15 @@ class TableMigrationTest {
                                 Filters.eq("ns", "d." + layout),
                                 Filters.eq("o.applyOps.ns", "d." + layout)))
                         .into(new ArrayList<>());
-                new Admin(target).run(new Document("applyOps", entries));
+                // A small last batch is written without a table, and appears as one entry.
+                List<Document> operations = entries.stream()
+                        .flatMap(entry ->
+                                entry
+                                        .get("o", Document.class)
+                                        .getList("applyOps", Document.class, List.of(entry))
+                                        .stream())
+                        .toList();
+                new Admin(target).run(new Document("applyOps", operations));
                 assertThat(contents(target.getDatabase("d").getCollection(layout)))
                         .hasSize(DOCUMENTS - 7)
                         .isEqualTo(contents(collection));
