@@ -2,7 +2,6 @@ package io.ostraka.storage;
 
 import java.util.Arrays;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +12,53 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Overlay implements Layer {
-    private final NavigableMap<byte[], Optional<byte[]>> records = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-    private final NavigableMap<byte[], Optional<byte[]>> entries = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+    /** A value, or null for a deletion, and the version that earlier generations read. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Version(
+            int generation,
+            byte @Nullable [] value,
+            @Nullable Version earlier) {}
+
+    private final NavigableMap<byte[], Version> records;
+    private final NavigableMap<byte[], Version> entries;
+    private final int generation;
+
+    public Overlay() {
+        records = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+        entries = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+        generation = 0;
+    }
+
+    private Overlay(Overlay previous) {
+        records = previous.records;
+        entries = previous.entries;
+        generation = previous.generation + 1;
+    }
+
+    /** Returns the overlay that must take all further writes. Readers of this one do not see them. Copies nothing. */
+    public Overlay nextGeneration() {
+        return new Overlay(this);
+    }
 
     public void put(Family family, byte[] key, byte[] value) {
-        of(family).put(key, Optional.of(value));
+        write(family, key, value);
     }
 
     public void delete(Family family, byte[] key) {
-        of(family).put(key, Optional.empty());
+        write(family, key, null);
+    }
+
+    private void write(Family family, byte[] key, byte @Nullable [] value) {
+        Version earlier = generation == 0 ? null : versionAt(generation - 1, family, key);
+        of(family).put(key, new Version(generation, value, earlier));
+    }
+
+    private @Nullable Version versionAt(int wanted, Family family, byte[] key) {
+        Version version = of(family).get(key);
+        while (version != null && version.generation() > wanted) {
+            version = version.earlier();
+        }
+        return version;
     }
 
     @Override
@@ -31,20 +68,20 @@ public final class Overlay implements Layer {
 
     @Override
     public byte @Nullable [] get(Family family, byte[] key, Below below) {
-        Optional<byte[]> written = of(family).get(key);
-        return written == null ? below.value() : written.orElse(null);
+        Version written = versionAt(generation, family, key);
+        return written == null ? below.value() : written.value();
     }
 
     @Override
     public KeyCursor keys(Family family, byte[] from, byte[] to) {
-        NavigableMap<byte[], Optional<byte[]>> range = of(family).subMap(from, true, to, false);
+        NavigableMap<byte[], Version> range = of(family).subMap(from, true, to, false);
         return (key, inclusive, backwards) -> {
-            NavigableMap<byte[], Optional<byte[]>> directed = backwards ? range.descendingMap() : range;
+            NavigableMap<byte[], Version> directed = backwards ? range.descendingMap() : range;
             return inclusive ? directed.ceilingKey(key) : directed.higherKey(key);
         };
     }
 
-    private NavigableMap<byte[], Optional<byte[]>> of(Family family) {
+    private NavigableMap<byte[], Version> of(Family family) {
         return family == Family.RECORDS ? records : entries;
     }
 }

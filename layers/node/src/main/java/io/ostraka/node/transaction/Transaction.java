@@ -93,13 +93,14 @@ public final class Transaction {
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
     private final Proposer proposer;
-    private final Overlay overlay = new Overlay();
+    private final View base;
     private final Set<Namespace> locked = new HashSet<>();
     private final Set<Namespace> created = new HashSet<>();
     private final Set<DocumentId> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
     private final MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
     private final GlobalIndexChanges entryChanges = new GlobalIndexChanges();
+    private Overlay overlay = new Overlay();
     private View view;
     private int overlaid;
     private volatile long activeNanos;
@@ -115,7 +116,8 @@ public final class Transaction {
         id = TransactionId.of(operation);
         status = new Status(id.number());
         routing = ParticipantOptions.of(operation);
-        view = snapshot.view().under(overlay, snapshot.view().catalog());
+        base = snapshot.view();
+        view = base.under(overlay, base.catalog());
         snapshotTime = snapshot.time();
         undecided = new ArrayList<>(snapshot.view().prepared());
         commitsUpTo = snapshot.commitsUpTo();
@@ -324,6 +326,12 @@ public final class Transaction {
         changes.checkTransaction(changes.bytes());
         proposer.expect(changes.bytes());
         reserve(changes.bytes());
+    }
+
+    /** Hides all further changes from the cursors that are open now. */
+    void isolateOpenCursors() {
+        overlay = overlay.nextGeneration();
+        view = base.under(overlay, view.catalog());
     }
 
     private void overlay(List<Change> added) {

@@ -418,6 +418,8 @@ public final class TransactionWriter {
             target = transaction.term().nextRecord(collection, after.get());
             lock(collection, target, DocumentOwnership.storedKey(collection, after.get()));
             transaction.markTouched(collection.ident(), target);
+            // A scan would return the record again, or miss it, at its new position.
+            transaction.isolateOpenCursors();
         }
         transaction.changes().editedBy(edit);
         transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);

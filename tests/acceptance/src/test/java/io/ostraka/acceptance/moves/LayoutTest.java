@@ -141,6 +141,30 @@ class LayoutTest {
     }
 
     @Test
+    void aTransactionsCursorReturnsRelocatedDocumentsOnce() {
+        admin.run("{shardCollection: 'layout.c', key: {k: 1}}");
+        things.createIndex(parse("{n: 1}"));
+        insert(10);
+        for (String hint : List.of("{$natural: 1}", "{n: 1}")) {
+            try (ClientSession session = client.startSession()) {
+                session.startTransaction();
+                things.updateMany(session, new Document(), set("n", 1));
+                List<Integer> seen = new ArrayList<>();
+                for (Document each :
+                        things.find(session).hint(parse(hint)).batchSize(2).limit(30)) {
+                    seen.add(each.getInteger("_id"));
+                    assertThat(each).containsEntry("n", 1);
+                    things.updateOne(session, eq("k", 9), set("k", -1));
+                    things.updateOne(session, eq("_id", seen.getLast()), inc("k", 100));
+                }
+
+                assertThat(seen).hasSize(10).doesNotHaveDuplicates();
+                assertThat(things.find(session, parse("{k: {$gte: 99}}"))).hasSize(10);
+            }
+        }
+    }
+
+    @Test
     void anUpdateOfManyFollowsRecordsThatMove() {
         admin.run("{shardCollection: 'layout.c', key: {k: 1}}");
         insert(10);
