@@ -185,7 +185,7 @@ final class IndexLoader {
     private void addCurrent(CollectionEntry collection, IndexEntry index, RecordId id) {
         try (View now = parts.views().open()) {
             now.document(collection, id)
-                    .ifPresent(document -> add(id, parts.indexer().keys(index, document)));
+                    .ifPresent(document -> add(id, parts.indexer().keys(collection, index, document)));
         }
     }
 

@@ -177,7 +177,7 @@ final class KeyScan implements AutoCloseable {
                     }
                     RawDocument parsed = RawDocument.of(document);
                     for (int i = 0; i < indexes.size(); i++) {
-                        bytes += entries.get(i).add(parts.indexer().keys(indexes.get(i), parsed), upTo);
+                        bytes += entries.get(i).add(parts.indexer().keys(collection, indexes.get(i), parsed), upTo);
                     }
                     documents++;
                 }

@@ -25,6 +25,7 @@ import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,13 @@ public final class ReshardWriter {
      *
      * @param shared the {@code _id}s that another document also had during the write
      */
-    public record Written(int inserted, int updated, int deleted, List<BsonValue> shared) {}
+    public record Written(int inserted, int updated, int deleted, List<BsonValue> shared) {
+        Written plus(Written other) {
+            List<BsonValue> both = new ArrayList<>(shared);
+            both.addAll(other.shared);
+            return new Written(inserted + other.inserted, updated + other.updated, deleted + other.deleted, both);
+        }
+    }
 
     private final WriteParts parts;
     private final Stream stream;
@@ -80,9 +87,14 @@ public final class ReshardWriter {
         return write(batch -> batch.insertCloned(documents), progress, operation);
     }
 
-    /** Applies the donor's changes in order and stores the progress document, in one proposal. */
+    /** Applies the donor's changes in order, in several proposals if their index entries are large. The last stores the progress document. */
     public Written apply(List<CopiedChange> changes, RawDocument progress, Operation operation) {
-        return write(batch -> changes.forEach(batch::take), progress, operation);
+        Iterator<CopiedChange> rest = changes.iterator();
+        Written written = new Written(0, 0, 0, List.of());
+        do {
+            written = written.plus(write(batch -> batch.takeUntilFull(rest), progress, operation));
+        } while (rest.hasNext());
+        return written;
     }
 
     private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
@@ -102,7 +114,7 @@ public final class ReshardWriter {
             try (KeyLookup _ = batch.equalIds) {
                 evaluation.accept(batch);
             }
-            stream.progress.ifPresent(name -> batch.store(name, progress));
+            stream.progress.filter(_ -> !batch.partial).ifPresent(name -> batch.store(name, progress));
             proposed = true;
             parts.proposer().propose(locks, batch.changes, operation);
             // Streams commit concurrently. Of two that insert one _id, the later one sees both documents here.
@@ -163,6 +175,7 @@ public final class ReshardWriter {
         private int inserted;
         private int updated;
         private int deleted;
+        private boolean partial;
 
         Batch(View view, Term term) {
             this.term = term;
@@ -172,7 +185,14 @@ public final class ReshardWriter {
             equalIds = view.lookup(target.idIndex());
         }
 
-        void take(CopiedChange copied) {
+        void takeUntilFull(Iterator<CopiedChange> rest) {
+            while (rest.hasNext() && changes.bytes() < WriteLimits.PROPOSAL_KEY_BYTES) {
+                take(rest.next());
+            }
+            partial = rest.hasNext();
+        }
+
+        private void take(CopiedChange copied) {
             WriteLimits.checkKeyBytes(changes.bytes());
             switch (copied) {
                 case CopiedChange.Put(var document) -> put(document);

@@ -42,7 +42,7 @@ public final class Indexer {
         long bytes = 0;
         for (IndexEntry index : collection.indexes()) {
             index.checkWritable();
-            DocumentKeys keys = keys(index, document);
+            DocumentKeys keys = keys(collection, index, document);
             bytes += keys.bytes();
             WriteLimits.checkKeyBytes(bytes);
             all.add(keys);
@@ -63,6 +63,22 @@ public final class Indexer {
         Set<KeyString> each =
                 keys.keys().size() == 1 ? Set.of(keys.keys().iterator().next()) : new HashSet<>(keys.keys());
         return new DocumentKeys(index, each, keys.multikey());
+    }
+
+    /** Returns the keys of a document in one index, with the size that they have in the collection's layout. */
+    public DocumentKeys keys(CollectionEntry collection, IndexEntry index, RawDocument document) {
+        DocumentKeys keys = keys(index, document);
+        Set<KeyString> each = keys.keys();
+        if (each.size() <= 1 || collection.order().isEmpty()) {
+            return keys;
+        }
+        int orderKeyBytes = collection.order().get().keyOf(document).bytes().length;
+        if ((long) orderKeyBytes * each.size() > WriteLimits.REPEATED_ORDER_KEY_BYTES) {
+            throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "A document has %d entries in index '%s', and each repeats its shard key or clustered _id of %d bytes, which exceeds %d bytes. Use a shorter key, fewer array elements or the layout 'insertion'.",
+                    each.size(), index.name(), orderKeyBytes, WriteLimits.REPEATED_ORDER_KEY_BYTES);
+        }
+        return new DocumentKeys(index, each, keys.multikey(), orderKeyBytes);
     }
 
     /** Returns an index's key generator. A later primary can reuse the ident of an index that was never committed. */

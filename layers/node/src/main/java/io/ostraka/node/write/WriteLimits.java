@@ -28,6 +28,9 @@ public final class WriteLimits {
     /** The encoded size of any other write. */
     static final int WRITE_BYTES = 64 << 20;
 
+    /** The copies of a document's order key in one index. A shard key update must remove and add them all in one write. */
+    static final int REPEATED_ORDER_KEY_BYTES = WRITE_BYTES / 4;
+
     static final int RESERVE_EXEMPT_BYTES = 64 << 10;
 
     /** Large documents cost little but the disk sync, so more of their bytes share one. It stays below a humongous object. */

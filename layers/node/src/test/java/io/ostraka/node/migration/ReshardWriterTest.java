@@ -15,8 +15,10 @@ import io.ostraka.node.view.View;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +74,18 @@ class ReshardWriterTest {
         cloneFrom(1, document(3, 3), document(4, 4));
         cloneFrom(2, document(6, 6), document(5, 5));
         assertThat(test.member().engine().files().ingestedTables()).isEqualTo(2);
+    }
+
+    @Test
+    void changesBeyondOneProposalAreAllApplied() {
+        BsonString key = new BsonString("x".repeat(1 << 20));
+        List<CopiedChange> changes = IntStream.range(0, 5)
+                .<CopiedChange>mapToObj(id -> new CopiedChange.Put(
+                        RawDocument.of(new BsonDocument("_id", new BsonInt32(id)).append("x", key))))
+                .toList();
+
+        assertThat(writer(0).apply(changes, RawDocument.EMPTY, test.operation()).inserted())
+                .isEqualTo(5);
     }
 
     @Test

@@ -103,9 +103,10 @@ final class ReshardFeed extends CopyFeed {
                 donor.cloneLimit().included(view, collection),
                 parts.limits().rowsScanned());
         byte[] position = after.orElse(SharedScan.START);
+        SharedScan.Visitor visitor = new OrderKeyBudget(collection, donor.plan().key(), batch::add);
         return sharedScan(collection)
-                .map(shared -> shared.fill(recipient, position, source::readAll, batch::add))
-                .orElseGet(() -> source.readRanges(donor.plan().key(), ranges, position, batch::add));
+                .map(shared -> shared.fill(recipient, position, source::readAll, visitor))
+                .orElseGet(() -> source.readRanges(donor.plan().key(), ranges, position, visitor));
     }
 
     /** Recipients whose documents are contiguous read only those, each at its own pace. */

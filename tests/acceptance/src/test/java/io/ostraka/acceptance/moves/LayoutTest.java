@@ -4,6 +4,7 @@ import static com.mongodb.client.model.Filters.eq;
 import static com.mongodb.client.model.Updates.inc;
 import static com.mongodb.client.model.Updates.set;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.bson.Document.parse;
 
 import com.mongodb.ClientSessionOptions;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -195,12 +197,37 @@ class LayoutTest {
     }
 
     @Test
+    void anIndexBuildRejectsEntriesThatNoWriteCouldDelete() {
+        admin.run("{shardCollection: 'layout.c', key: {k: 1}}");
+        things.insertOne(withLongKey(10_000));
+
+        assertThatThrownBy(() -> things.createIndex(parse("{tags: 1}"))).hasMessageContaining("repeats its shard key");
+        assertThat(things.deleteMany(new Document()).getDeletedCount()).isOne();
+    }
+
+    @Test
+    @Tag("long")
+    void batchesAreSizedByTheShardKeysInTheirIndexEntries() {
+        admin.run("{shardCollection: 'layout.c', key: {k: 1}}");
+        things.createIndex(parse("{tags: 1}"));
+        things.insertMany(Stream.generate(() -> withLongKey(400)).limit(20).toList());
+        admin.run("{reshardCollection: 'layout.c', key: {k: 1, _id: 1}, numInitialChunks: 1}");
+
+        assertThat(things.deleteMany(new Document()).getDeletedCount()).isEqualTo(20);
+    }
+
+    @Test
     void aClusteredCollectionIsStoredById() {
         database.runCommand(parse("{create: 'c', clusteredIndex: {key: {_id: 1}, unique: true}}"));
         Stream.of(3, 1, 2).forEach(id -> things.insertOne(new Document("_id", id)));
 
         assertThat(orders()).containsExactly(parse("{_id: 1}"));
         assertThat(values("_id")).containsExactly(1, 2, 3);
+    }
+
+    private static Document withLongKey(int tags) {
+        return new Document("k", "x".repeat(10_000))
+                .append("tags", IntStream.range(0, tags).boxed().toList());
     }
 
     private void insert(int count) {
