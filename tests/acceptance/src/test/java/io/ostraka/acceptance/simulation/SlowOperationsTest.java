@@ -41,7 +41,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** In simulated time, an operation that is making progress completes, and one that cannot ends with a reason. */
 class SlowOperationsTest {
     private static final long SEED = 1;
-    private static final String LARGE = "x".repeat(70_000);
+
+    /** Random, so that it stays large in a compressed table file. */
+    private static final String LARGE =
+            new String(new Random(1).ints(70_000, 'a', 'z').toArray(), 0, 70_000);
+
     private static final String SESSION =
             "lsid: {id: UUID('00000000-0000-4000-8000-000000000001')}, txnNumber: NumberLong(1)";
     private static final String MOVE_COLLECTION = "{moveCollection: 'd.plain', toShard: 'shard1'}";
