@@ -52,8 +52,8 @@ final class ShardedCluster implements AutoCloseable {
             config.admin("{setParameter: 1, balancerMigrationsThrottlingMs: " + 1_000 * settings.chunkMegabytes() / 128
                     + "}");
             // On two cores, its resharding never gets within the default of half a second of the donors.
-            config.admin("{setParameter: 1, remainingReshardingOperationTimeThresholdMillis: 5000}");
-            config.admin("{setParameter: 1, reshardingCriticalSectionTimeoutMillis: 60000}");
+            config.admin("{setParameter: 1, remainingReshardingOperationTimeThresholdMillis: 60000}");
+            config.admin("{setParameter: 1, reshardingCriticalSectionTimeoutMillis: 120000}");
         }
         router = start("mongos", 1, List.of("--configdb", "cfg/" + config.host));
         router.admin("{balancerStop: 1}");
