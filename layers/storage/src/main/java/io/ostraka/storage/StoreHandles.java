@@ -67,7 +67,10 @@ record StoreHandles(
             indexCompaction.wrote(batch.writes(Family.INDEX).size());
             return database.getLatestSequenceNumber();
         } finally {
-            snapshots.invalidate();
+            // After a failure, a new snapshot would show an ingested file without its batch.
+            if (written || batch.tables().isEmpty()) {
+                snapshots.invalidate();
+            }
             if (!written) {
                 cache.disable();
             }
