@@ -106,6 +106,10 @@ final class MigrationRecipient extends CopyStream {
         return request.plan.namespace();
     }
 
+    boolean isCopying(UUID collection) {
+        return isRunning() && request.plan.uuid().equals(collection);
+    }
+
     private BsonBinary id() {
         return new BsonBinary(request.plan.id());
     }
@@ -137,15 +141,17 @@ final class MigrationRecipient extends CopyStream {
     /**
      * Makes the collection with its indexes, and cleans up what an earlier move of the range left.
      *
+     * @param joins whether another migration is filling the collection, whose indexes must then stay
      * @throws CommandException of kind USER if this shard cannot take the range
      */
-    void prepare() {
+    void prepare(boolean joins) {
         var operation = parts.operation("receive");
         dropLeftover(operation);
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 Optional.of(request.plan.uuid()), request.options, request.indexes, initialOwnership(operation));
-        boolean made = new CollectionWriter(parts.writes().unseenWrites())
-                .createAlike(namespace(), definition, Optional.of(request.key), operation);
+        boolean made = !joins
+                && new CollectionWriter(parts.writes().unseenWrites())
+                        .createAlike(namespace(), definition, Optional.of(request.key), operation);
         if (!made && !request.indexes.isEmpty()) {
             var ignored =
                     new IndexWriter(parts.writes().unseenWrites()).create(namespace(), request.indexes, operation);

@@ -255,7 +255,8 @@ public final class Mover implements AutoCloseable {
                         request.t0(),
                         request.options(),
                         request.indexDefinitions()));
-        receipt.prepare();
+        receipt.prepare(receipts.values().stream()
+                .anyMatch(other -> other.isCopying(request.plan().uuid())));
         receipts.put(request.plan().id(), receipt);
         parts.counters().increment(ShardCount.RECEIPTS_STARTED);
         receipt.start();
