@@ -28,6 +28,7 @@ import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -91,7 +92,7 @@ class OrphanPurgeTest {
                 USERS,
                 IntStream.range(0, 100)
                         .map(i -> i * 37 % 100)
-                        .mapToObj(id -> "{_id: %d, x: %d, tags: [1, %d]}".formatted(id, id / 10, id))
+                        .mapToObj(id -> String.format(Locale.ROOT, "{_id: %d, x: %d, tags: [1, %d]}", id, id / 10, id))
                         .toArray(String[]::new));
         collection = views().catalog().get(USERS);
         beforeMove = views().time();

@@ -17,6 +17,7 @@ import io.ostraka.storage.Rows;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -53,7 +54,7 @@ class PurgedRangeTest {
                 new Admin(donor)
                         .run("{setParameter: 1, minSnapshotHistoryWindowInSeconds: 0, rangeDeleterBatchSize: 100}");
                 OPTIONS.forEach((name, options) -> {
-                    admin.run("{shardCollection: 'd.%s', %s}".formatted(name, options));
+                    admin.run(String.format(Locale.ROOT, "{shardCollection: 'd.%s', %s}", name, options));
                     database.getCollection(name).insertMany(DOCUMENTS);
                 });
                 database.getCollection("refined").createIndex(Document.parse("{k: 1, _id: 1}"));
@@ -84,13 +85,13 @@ class PurgedRangeTest {
     }
 
     private static void move(Admin admin, String name, String to) {
-        admin.run("{moveChunk: 'd.%s', find: {k: 9, _id: 9}, to: '%s'}".formatted(name, to));
+        admin.run(String.format(Locale.ROOT, "{moveChunk: 'd.%s', find: {k: 9, _id: 9}, to: '%s'}", name, to));
     }
 
     /** Returns the number of orphans. Without undo records, they also vanish from a past snapshot. */
     private static long purge(Member member, Admin donor, Namespace namespace) {
         long before = member.views().time();
-        donor.run("{cleanupOrphaned: '%s'}".formatted(namespace));
+        donor.run(String.format(Locale.ROOT, "{cleanupOrphaned: '%s'}", namespace));
         CollectionEntry collection = member.views().catalog().get(namespace);
         try (View past = member.views().at(before).orElseThrow();
                 Rows records = past.records(collection)) {
