@@ -50,8 +50,8 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RangeDeleter.class);
-    /** Without clients, larger batches share a disk sync. */
-    private static final int IDLE_BATCH_FACTOR = 25;
+    /** Larger batches share a disk sync, but clients' writes wait while one is applied. */
+ private static final int IDLE_BATCH_FACTOR = 5;
 
     private static final long DELAY_STEP_MILLIS = 5;
     private static final long CALL_MILLIS = 60_000;
@@ -288,9 +288,7 @@ public final class RangeDeleter implements AutoCloseable {
 
         private void throttle(long began, boolean more) {
             if (isThrottled()) {
-                if (background.isYielding()) {
-                    awaitCommit();
-                }
+                awaitCommit(); // A client's write then waits for at most one batch.
                 background.pace(began);
             }
             for (long waited = 0;
