@@ -77,6 +77,7 @@ public final class Main {
                 runTool(
                         "io.ostraka.backup.cli.BackupTool",
                         Stream.concat(Stream.of(command), arguments.stream()).toList());
+            case "admin-command" -> AdminCommand.run(console, arguments); // for the Helm chart
             case "junit-server" -> ControlCommand.run(console);
             case "mongod", "mongos" -> new ServerCommand(console, command).run(arguments);
             case "version", "--version" -> {

@@ -16,6 +16,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.SecuritySettings;
+import io.ostraka.server.process.SelfAssembly;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
@@ -125,9 +126,13 @@ final class ServerCommand {
             if (privateFiles && settings.role() != ServerSettings.Role.ROUTER) {
                 FilePermissions.restrictExisting(settings.dbpath());
             }
+            SelfAssembly.Settings assembly = settings.assembly().load();
             AutoCloseable server = start(process, settings);
-            try (HttpEndpoint _ =
-                    settings.http().isEmpty() ? null : startHttp(settings.http().get(), process.security(), server)) {
+            try (HttpEndpoint _ = settings.http().isEmpty()
+                            ? null
+                            : startHttp(settings.http().get(), process.security(), server);
+                    SelfAssembly _ =
+                            server instanceof WithResources own ? SelfAssembly.start(own.member, assembly) : null) {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
                 if (settings.role() != ServerSettings.Role.ROUTER) {
                     RunningServer.register(settings.dbpath(), settings.pidfilepath());

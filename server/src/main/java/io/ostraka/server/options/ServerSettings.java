@@ -62,7 +62,8 @@ public record ServerSettings(
         List<String> withoutEffect,
         BsonDocument shown,
         Optional<HttpOptions> http,
-        SecurityOptions security) {
+        SecurityOptions security,
+        AssemblyOptions assembly) {
     /** What a process is for, and its standard port. */
     public enum Role {
         ALONE(27017),
@@ -137,10 +138,11 @@ public record ServerSettings(
                 throw new OptionError("--setParameter takes name=value, not '" + parameter + "'.");
             }
         }
+        int port = given.number("port", role.port, 0, 65_535);
         return new ServerSettings(
                 role,
                 bindIps(given),
-                given.number("port", role.port, 0, 65_535),
+                port,
                 Path.of(given.value("dbpath").orElse("/data/db")),
                 given.value("replSet").map(set -> set.split("/")[0]),
                 configdb,
@@ -158,7 +160,8 @@ public record ServerSettings(
                 withoutEffect(table, given),
                 shown(table, given),
                 HttpOptions.of(given.value("http-port"), given.value("http-bind-ip"), given.value("http-hosts")),
-                new SecurityOptions(given));
+                new SecurityOptions(given),
+                new AssemblyOptions(given).listeningOn(bindIps(given), port));
     }
 
     private static List<String> parameters(Given given) {

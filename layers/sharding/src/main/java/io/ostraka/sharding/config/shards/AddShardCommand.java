@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -44,9 +45,19 @@ import org.bson.types.ObjectId;
  * ({@code --shardsvr}) and belong to no other cluster; its databases come along, unless another shard has one of the
  * same name. Asking again changes nothing but the addresses, as far as {@link ShardBinding} allows.
  * Shards report their own addresses with {@code existingOnly: true}, so that a removed shard does not rejoin.
+ * With {@code registerInZones: [zone]} as well, a new shard is added if {@link SelfRegistration} allows it.
  */
 public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
-    record Request(String set, List<String> hosts, Optional<String> name, Authority authority) {}
+    record Request(
+            String set,
+            List<String> hosts,
+            Optional<String> name,
+            Authority authority,
+            Optional<BsonArray> registerInZones) {
+        Request(String set, List<String> hosts, Optional<String> name, Authority authority) {
+            this(set, hosts, name, authority, Optional.empty());
+        }
+    }
 
     private final ConfigServices services;
     private final Runnable wakeBalancer;
@@ -85,7 +96,19 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                 slash < 0 ? "" : target.substring(0, slash),
                 hosts,
                 fields.string("name"),
-                fields.bool("existingOnly", false) ? Authority.REPORT : operator);
+                fields.bool("existingOnly", false) ? Authority.REPORT : operator,
+                fields.has("registerInZones") ? Optional.of(zones(fields)) : Optional.empty());
+    }
+
+    private static BsonArray zones(Fields fields) {
+        BsonArray zones = new BsonArray(fields.array("registerInZones"));
+        if (!zones.stream()
+                .allMatch(zone ->
+                        zone instanceof BsonString name && !name.getValue().isEmpty())) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "addShard takes zone names in registerInZones, not %s", zones.getValues());
+        }
+        return zones;
     }
 
     @Override
@@ -128,7 +151,9 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         String primary = primary(hello, hosts);
         checkLeadsTo(set, primary, operation);
-        add(new Joining(id, set, hosts, primary), request.authority, operation);
+        Joining joining = new Joining(id, set, hosts, primary);
+        request.registerInZones.ifPresentOrElse(
+                zones -> register(joining, zones, operation), () -> add(joining, request.authority, operation));
         return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
     }
 
@@ -217,11 +242,43 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                 joined(joining, false, operation);
                 follow(next);
             } else if (authority != Authority.REPORT) {
-                List<String> databases = joined(joining, true, operation);
-                services.catalog().lockedDatabases(databases, () -> take(joining, databases, operation));
+                addNew(joining, new BsonArray(), operation);
             }
             return null;
         });
+    }
+
+    private void register(Joining joining, BsonArray zones, Operation operation) {
+        var _ = services.withShardsLocked(operation, () -> {
+            boolean hasIdentity = services.direct()
+                    .call(
+                            joining.primary,
+                            "admin",
+                            new BsonDocument("shardingState", new BsonInt32(1)),
+                            operation.deadline())
+                    .containsKey("clusterId");
+            if (new SelfRegistration(services.store())
+                    .begin(
+                            newRow(joining, operation),
+                            hasIdentity,
+                            services.catalog().shards())) {
+                addNew(joining, zones, operation);
+            }
+            return null;
+        });
+    }
+
+    private void addNew(Joining joining, BsonArray zones, Operation operation) {
+        List<String> databases = joined(joining, true, operation);
+        services.catalog().lockedDatabases(databases, () -> take(joining, databases, zones, operation));
+    }
+
+    private ShardRow newRow(Joining joining, Operation operation) {
+        return binding.bind(
+                ShardRow.create(
+                        joining.id, joining.set, joining.hosts, services.store().tick()),
+                joining.primary,
+                operation);
     }
 
     private void follow(ShardRow claimed) {
@@ -257,7 +314,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
     }
 
-    private void take(Joining joining, List<String> databases, Operation operation) {
+    private void take(Joining joining, List<String> databases, BsonArray zones, Operation operation) {
         List<CatalogStore.Change> changes = new ArrayList<>();
         for (String database : databases) {
             services.catalog().databases().stream()
@@ -285,11 +342,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         upgradeFormat(joining, operation);
         List<String> unused = joined(joining, false, operation);
-        ShardRow shard = binding.bind(
-                ShardRow.create(
-                        joining.id, joining.set, joining.hosts, services.store().tick()),
-                joining.primary,
-                operation);
+        ShardRow shard = newRow(joining, operation);
+        if (!zones.isEmpty()) {
+            shard.document().put("tags", zones);
+        }
+        new SelfRegistration(services.store()).finish(shard).ifPresent(changes::add);
         changes.add(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document()));
         changes.add(services.changelog()
                 .change(

@@ -1,0 +1,67 @@
+package io.ostraka.server.cli;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.OptionError;
+import io.ostraka.server.options.ServerSettings;
+import io.ostraka.server.process.ProcessSettings;
+import io.ostraka.server.process.SecuritySettings;
+import io.ostraka.wire.client.ClientLimits;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.transport.FrameBounds;
+import io.ostraka.wire.transport.Sockets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs one command with a member's credentials, and prints the reply as JSON. The Helm chart's jobs use it, so that they need
+ * neither a shell nor a password. It is not a public interface.
+ */
+@NullMarked
+final class AdminCommand {
+    private static final long TIMEOUT_MILLIS = 60_000;
+
+    private AdminCommand() {}
+
+    static ExitCode run(Console console, List<String> arguments) {
+        if (arguments.size() != 3) {
+            throw new OptionError("admin-command takes a member's configuration file, [SET/]HOST:PORT and a command.");
+        }
+        String target = arguments.get(1);
+        RawDocument command = RawDocument.of(BsonDocument.parse(arguments.get(2)));
+        try (ServerLog _ = ServerLog.open(Optional.empty(), true, ServerLog.Rotation.RENAME, 0, console.err());
+                ClusterClient client = connect(arguments.getFirst())) {
+            Operation operation =
+                    Operation.ofProcess("admin-command", "admin", Deadline.in(Clock.SYSTEM, TIMEOUT_MILLIS));
+            RawDocument reply = target.contains("/")
+                    ? new ReplicaSetClient(client, target).run("admin", command, Map.of(), true, operation)
+                    : client.run(target, "admin", command, operation);
+            console.out().println(reply.toBson().toJson());
+            return ExitCode.CLEAN;
+        }
+    }
+
+    private static ClusterClient connect(String file) {
+        SecuritySettings security = ServerSettings.parse("mongod", List.of("--config", file))
+                .settings()
+                .orElseThrow()
+                .security()
+                .load();
+        return new ClusterClient(new ClusterClient.Parts(
+                new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM, security.tls()),
+                security.key().orElse(ProcessSettings.OPEN_KEY),
+                new HybridClock(Clock.SYSTEM),
+                Clock.SYSTEM,
+                Ids.system(),
+                ClientLimits.DEFAULT));
+    }
+}
