@@ -39,7 +39,7 @@ public final class BatchReply {
     private final RawBuilder reply = new RawBuilder(OVERHEAD);
     private final BsonDocument beside = new BsonDocument();
 
-    /** The latest large documents. They are copied when the reply's size is known, not each time that it grows. */
+    /** Large documents and those that follow them. They are copied when the reply's size is known, not each time that it grows. */
     private final List<RawDocument> deferred = new ArrayList<>();
 
     private int count;
@@ -119,6 +119,8 @@ public final class BatchReply {
         // A slice of a much larger array would keep that array alive.
         if (document.size() >= Math.max(LARGE_BYTES, document.array().length / 8)) {
             deferred.add(document);
+        } else if (!deferred.isEmpty() && deferred.size() < MAX_BYTES / LARGE_BYTES) {
+            deferred.add(document.compact());
         } else {
             copyDeferred();
             if (count == 0) {

@@ -72,6 +72,10 @@ public final class BsonDelta {
 
     /** Pairs fields by name to find where matches may start. Only byte comparisons decide what is copied. */
     private void compare(RawDocument from, RawDocument to) {
+        if (differOnlyAtEnd(from, to)) {
+            copyFrom(from.offset() + Integer.BYTES, to.offset() + Integer.BYTES);
+            return;
+        }
         RawCursor old = from.cursor();
         Deque<Element> ahead = new ArrayDeque<>();
         boolean more = true;
@@ -94,6 +98,18 @@ public final class BsonDelta {
                 }
             }
         }
+    }
+
+    /** Whether elements were only appended or removed from the end, so that none has to be paired. */
+    private boolean differOnlyAtEnd(RawDocument from, RawDocument to) {
+        int end = Math.min(from.size(), to.size()) - 1;
+        return Arrays.equals(
+                source,
+                from.offset() + Integer.BYTES,
+                from.offset() + end,
+                target,
+                to.offset() + Integer.BYTES,
+                to.offset() + end);
     }
 
     /** The offsets of an element's parts. */

@@ -117,9 +117,8 @@ final class Applier {
         for (int at = 0; at < changes.size(); at++) {
             switch (changes.get(at)) {
                 case Change.PatchRecord patch -> {
-                    Change.PutRecord put = patch.applyTo(data.stored(patch.collection(), patch.id()));
-                    record(put.collection(), put.id(), put.document());
-                    changes.set(at, put);
+                    stored.referenced().beforeWrite(patch.collection(), patch.id());
+                    changes.set(at, data.patch(patch));
                 }
                 case Change.PutRecord put -> record(put.collection(), put.id(), put.document());
                 case Change.DeleteRecord delete -> record(delete.collection(), delete.id(), null);

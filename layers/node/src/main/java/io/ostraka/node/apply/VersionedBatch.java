@@ -9,6 +9,7 @@ import io.ostraka.node.change.Change;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Layer;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
@@ -90,21 +91,29 @@ final class VersionedBatch {
         purge = null;
     }
 
-    byte[] stored(int collection, RecordId id) {
-        return Objects.requireNonNull(
-                batch.get(store, Family.RECORDS, new RecordStore(collection).key(id)), "the record to patch");
+    /** Applies a patch, and returns the put that it stands for. */
+    Change.PutRecord patch(Change.PatchRecord patch) {
+        byte[] key = new RecordStore(patch.collection()).key(patch.id());
+        byte[] before = Objects.requireNonNull(batch.get(store, Family.RECORDS, key), "the record to patch");
+        Change.PutRecord put = patch.applyTo(before);
+        record(put.collection(), put.id(), key, () -> before, put.document());
+        return put;
     }
 
     /** Puts a record, or deletes it if {@code document} is null. */
     void record(int collection, RecordId id, @Nullable RawDocument document) {
         byte[] key = new RecordStore(collection).key(id);
+        record(collection, id, key, () -> batch.get(store, Family.RECORDS, key), document);
+    }
+
+    private void record(int collection, RecordId id, byte[] key, Layer.Below before, @Nullable RawDocument document) {
         Counters now = touch(collection);
         if (needsUndo(collection, id)) {
             undo.add(
                     Family.RECORDS,
                     new StoredKey(key),
                     commitTime,
-                    () -> id.number() > now.lastRecord() ? null : batch.get(store, Family.RECORDS, key),
+                    () -> id.number() > now.lastRecord() ? null : before.value(),
                     document);
         }
         if (id.number() > now.lastRecord()) {

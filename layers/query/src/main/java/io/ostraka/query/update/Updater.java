@@ -46,6 +46,12 @@ public final class Updater {
     /** Estimated heap use of one decoded value, with its name, map entry and resolved update path. */
     private static final long DECODED_VALUE_BYTES = 250;
 
+    /** Smaller documents are decoded about as fast as they are spliced. */
+    static final int MIN_SPLICED_BYTES = 4 << 10;
+
+    /** Each spliced change copies the document. */
+    private static final int MAX_SPLICES = 16;
+
     private final Update update;
     private final Filter query;
     private final UpdateContext context;
@@ -69,6 +75,10 @@ public final class Updater {
 
     /** The document after the update, or nothing if it stays as it is, byte by byte. */
     public Optional<RawDocument> apply(RawDocument document) {
+        Optional<RawDocument> spliced = splice(document);
+        if (spliced.isPresent()) {
+            return result(document, spliced.get());
+        }
         if (document.size() <= MemoryAccount.EXEMPT_BYTES || update.isReplacement() || update instanceof Update.Diff) {
             return evaluate(document);
         }
@@ -81,6 +91,29 @@ public final class Updater {
         long estimate = DECODED_VALUE_BYTES * countValues(document, decodes);
         memory.hold(MemoryUse.DECODED, Math.min(estimate, memory.pool().capacity()));
         return evaluate(document);
+    }
+
+    /** Returns empty unless a {@link Splicer} makes every change. */
+    private Optional<RawDocument> splice(RawDocument document) {
+        if (document.size() < MIN_SPLICED_BYTES
+                || !(update instanceof Update.Operators operators)
+                || operators.changes().size() > MAX_SPLICES) {
+            return Optional.empty();
+        }
+        UpdateMemory memory = new UpdateMemory();
+        Modifying modifying = new Modifying(context.run(), false, memory);
+        Optional<RawDocument> result = Optional.of(document);
+        try {
+            // Resolving $[] throws, because it needs the decoded array.
+            for (Update.Change change : new UpdatePath(query, arrayFilters, context.run(), memory)
+                    .resolve(operators.changes(), document, new BsonDocument())) {
+                checkTopLevelName(change.path().first());
+                result = result.flatMap(current -> new Splicer(current, change, modifying, memory).apply());
+            }
+            return result;
+        } catch (CommandException _) {
+            return Optional.empty(); // The decoded update reports any error with its whole path.
+        }
     }
 
     private static long countValues(RawDocument document, Predicate<RawCursor> included) {
@@ -101,6 +134,10 @@ public final class Updater {
                 idFirst(withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id")));
             case Update.Diff(var diff) -> idFirst(OplogDiff.apply(document, diff));
         };
+        return result(document, after);
+    }
+
+    private Optional<RawDocument> result(RawDocument document, RawDocument after) {
         // As in MongoDB, a replacement is a no-op only if it is identical as sent, including _id.
         if (document.equals(update instanceof Update.Replacement(var replacement) ? replacement : after)) {
             return Optional.empty();
