@@ -8,17 +8,18 @@ import org.jspecify.annotations.NullMarked;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
  * Adapts the compaction of indexes to the workload. Each seek visits every level 0 file, but each merge of those small
- * files rewrites the level below. Many files are therefore kept during a bulk load, and none after it. Thread-safe.
+ * files rewrites the level below. Many files are therefore kept during a bulk load, and none after it. That final merge
+ * includes the records, which compress best in the last level. Thread-safe.
  */
 @NullMarked
 final class IndexCompaction {
     static final int LEVEL_0_FILES = 4;
     static final int BULK_LEVEL_0_FILES = 20;
+    static final int RECORD_LEVEL_0_FILES = 12;
     static final long MIN_BURST = 50_000;
     /** A burst of this many entries is worth merging into a store of any size. */
     private static final long LARGE_BURST = 1_000_000;
@@ -66,23 +67,36 @@ final class IndexCompaction {
             // A merge that starts before the flush ends would have to be repeated.
             flushing = store.database().getLongProperty(index, "rocksdb.num-immutable-mem-table") > 0;
             if (!flushing) {
-                setTrigger(store.database(), index, 1);
+                setTrigger(store, 1);
             }
         } else if (!idle && writeRate > Math.max(BULK_WRITES, 2 * seekRate)) {
-            setTrigger(store.database(), index, BULK_LEVEL_0_FILES);
-        } else if (trigger == 1 ? !idle : seekRate > writeRate) {
-            setTrigger(store.database(), index, LEVEL_0_FILES);
+            setTrigger(store, BULK_LEVEL_0_FILES);
+        } else if (trigger == 1 ? !idle || isMerged(store) : seekRate > writeRate) {
+            setTrigger(store, LEVEL_0_FILES);
         }
     }
 
-    private void setTrigger(RocksDB database, ColumnFamilyHandle index, int wanted) throws RocksDBException {
+    private static boolean isMerged(StoreHandles store) throws RocksDBException {
+        return LevelSize.of(store, Family.INDEX).getFirst().files() == 0
+                && LevelSize.of(store, Family.RECORDS).getFirst().files() == 0;
+    }
+
+    private void setTrigger(StoreHandles store, int wanted) throws RocksDBException {
         if (trigger != wanted) {
+            if (trigger == 1 || wanted == 1) {
+                setTrigger(store, Family.RECORDS, wanted == 1 ? 1 : RECORD_LEVEL_0_FILES);
+            }
+            setTrigger(store, Family.INDEX, wanted);
             trigger = wanted;
-            database.setOptions(
-                    index,
-                    MutableColumnFamilyOptions.builder()
-                            .setLevel0FileNumCompactionTrigger(wanted)
-                            .build());
         }
+    }
+
+    private static void setTrigger(StoreHandles store, Family family, int files) throws RocksDBException {
+        store.database()
+                .setOptions(
+                        store.handle(family),
+                        MutableColumnFamilyOptions.builder()
+                                .setLevel0FileNumCompactionTrigger(files)
+                                .build());
     }
 }

@@ -27,7 +27,8 @@ public record StorageLimits(
         int backgroundJobs,
         long diskReserveBytes,
         long verifyBytes,
-        Map<RocksOption, Long> overrides) {
+        Map<RocksOption, Long> overrides,
+        BlockCompressor compressor) {
     public static final StorageLimits DEFAULT =
             new StorageLimits(256L << 20, 128L << 20, 32L << 20, 128L << 20, 2, 256L << 20);
 
@@ -54,7 +55,8 @@ public record StorageLimits(
                         .intValue(),
                 DEFAULT.diskReserveBytes,
                 DEFAULT.verifyBytes,
-                given);
+                given,
+                BlockCompressor.DEFAULT);
         var _ = atMost(given, RocksOption.BLOCK_CACHE, limits.readCacheBytes());
         return limits;
     }
@@ -116,7 +118,8 @@ public record StorageLimits(
                 backgroundJobs,
                 bytes,
                 verifyBytes,
-                overrides);
+                overrides,
+                compressor);
     }
 
     public StorageLimits withVerification(long bytes) {
@@ -128,7 +131,21 @@ public record StorageLimits(
                 backgroundJobs,
                 diskReserveBytes,
                 bytes,
-                overrides);
+                overrides,
+                compressor);
+    }
+
+    public StorageLimits withCompressor(BlockCompressor chosen) {
+        return new StorageLimits(
+                blockCacheBytes,
+                writeBufferBytes,
+                memtableBytes,
+                journalBytes,
+                backgroundJobs,
+                diskReserveBytes,
+                verifyBytes,
+                overrides,
+                chosen);
     }
 
     /** Creates limits that verify stores of up to 1 GB at startup. */
@@ -147,7 +164,8 @@ public record StorageLimits(
                 backgroundJobs,
                 diskReserveBytes,
                 1L << 30,
-                Map.of());
+                Map.of(),
+                BlockCompressor.DEFAULT);
     }
 
     public StorageLimits {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -113,7 +114,9 @@ record StoreHandles(
             options.add(own);
             families.add(new ColumnFamilyDescriptor(family.label(), own));
         }
-        ColumnFamilyOptions recordOptions = StoreOptions.family(Family.RECORDS, resources);
+        // An ingested file can land on any level, and the disk reserve assumes that compaction does not enlarge it.
+        ColumnFamilyOptions recordOptions = StoreOptions.family(Family.RECORDS, resources)
+                .setBottommostCompressionType(CompressionType.DISABLE_COMPRESSION_OPTION);
         options.add(recordOptions);
         TableStaging staging = new TableStaging(folder, new Options(databaseOptions, recordOptions));
         options.add(staging);

@@ -6,7 +6,6 @@ import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -79,7 +78,7 @@ final class StoreOptions {
         if (family != Family.OPLOG && family != Family.UNDO) {
             table.setFilterPolicy(resources.filter()).setWholeKeyFiltering(family != Family.INDEX);
         }
-        try (ColumnFamilyOptions parsed = parsedOptions();
+        try (ColumnFamilyOptions parsed = parsedOptions(limits.compressor().lastLevelOptions(family));
                 DBOptions defaults = new DBOptions();
                 Options base = new Options(defaults, parsed);
                 var deletions =
@@ -94,10 +93,13 @@ final class StoreOptions {
                     .setMaxBytesForLevelBase(limits.option(RocksOption.MAX_BYTES_FOR_LEVEL_BASE))
                     // An index scan visits every level 0 file, while record reads have a cache and a filter.
                     .setLevel0FileNumCompactionTrigger(
-                            family == Family.INDEX || family == Family.META ? IndexCompaction.LEVEL_0_FILES : 12)
+                            family == Family.INDEX || family == Family.META
+                                    ? IndexCompaction.LEVEL_0_FILES
+                                    : IndexCompaction.RECORD_LEVEL_0_FILES)
                     .setLevel0SlowdownWritesTrigger(2 * IndexCompaction.BULK_LEVEL_0_FILES)
                     .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                    .setCompressionType(limits.compressor().upperLevels(family))
+                    .setBottommostCompressionType(limits.compressor().lastLevel(family))
                     .setLevelCompactionDynamicLevelBytes(true);
             return switch (family) {
                 case INDEX -> result.useFixedLengthPrefixExtractor(IndexStore.FILTERED_BYTES);
@@ -108,11 +110,12 @@ final class StoreOptions {
     }
 
     /** Returns the options that RocksDB's Java API accepts only as text. */
-    private static ColumnFamilyOptions parsedOptions() {
+    private static ColumnFamilyOptions parsedOptions(String lastLevelCompression) {
         // By default RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers. Snapshots are
         // short, so that frees little, and an incremental backup would copy the file again.
         Properties text = new Properties();
         text.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+        text.setProperty("bottommost_compression_opts", lastLevelCompression);
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 }

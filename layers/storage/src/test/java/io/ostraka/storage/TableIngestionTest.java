@@ -113,6 +113,18 @@ class TableIngestionTest {
     }
 
     @Test
+    void aFileStaysHiddenIfItsBatchFails() {
+        try (Batch batch = engine.batch()) {
+            batch.ingest(table(1, 2));
+            assertThatThrownBy(() -> engine.writeUnlogged(batch, () -> {
+                        throw new IllegalStateException("the journal failed");
+                    }))
+                    .hasMessageContaining("the journal failed");
+        }
+        assertThat(numbers(engine)).isEmpty();
+    }
+
+    @Test
     void aCrashKeepsTheInterleavedRecordsOfAnotherStream() throws IOException {
         write(batch -> batch.ingest(table(2, 2)));
         engine.close();

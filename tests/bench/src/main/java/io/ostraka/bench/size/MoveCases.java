@@ -166,8 +166,7 @@ final class MoveCases {
             printUsage("until the last commit", before, moved);
             long start = System.nanoTime();
             clean = awaitAtMost(
-                    ShardedCluster.ORPHAN_DELAY_SECONDS + cluster.settings.seconds(),
-                    () -> cluster.rangeDeletions() == 0);
+                    cluster.settings.cleanupDelay() + cluster.settings.seconds(), () -> cluster.rangeDeletions() == 0);
             SizeBench.print(
                     "    Cleanup: %d ranges left after %.0f s more; %s",
                     cluster.rangeDeletions(), SizeBench.secondsSince(start), clients.takeLatencies());

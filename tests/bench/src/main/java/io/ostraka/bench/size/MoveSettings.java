@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * @param chunkMegabytes by default 128 for 3 GB, and less in proportion
  * @param seconds the time after which balancing is stopped, and the longest wait for the cleanup
  * @param warmUp the seconds in which Ostraka's JVMs rehearse migrations and queries
+ * @param cleanupDelay the seconds that orphans stay; the servers' default of 900 also outlasts a move of a few gigabytes
  * @param keys the shard keys of {@code add}
  * @param methods how {@code grow} moves the data
  * @param fastLoad whether MongoDB loads with a large cache, which makes its load time incomparable
@@ -27,12 +28,13 @@ record MoveSettings(
         int members,
         int seconds,
         int warmUp,
+        int cleanupDelay,
         List<String> keys,
         List<String> methods,
         boolean fastLoad,
         List<String> parameters) {
     static final String USAGE =
-            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 members=1 seconds=600 warmUp=40 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
+            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 members=1 seconds=600 warmUp=40 cleanupDelay=150 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
 
     static MoveSettings parse(Path mongodb, List<String> options) {
         Map<String, String> given = new HashMap<>();
@@ -46,6 +48,7 @@ record MoveSettings(
                 number(given, "members", 1),
                 number(given, "seconds", 600),
                 number(given, "warmUp", 40),
+                number(given, "cleanupDelay", 150),
                 choices(given, "keys", "ranged", "hashed"),
                 choices(given, "methods", "balancer", "reshard"),
                 choices(given, "fastLoad", "false", "true").getFirst().equals("true"),

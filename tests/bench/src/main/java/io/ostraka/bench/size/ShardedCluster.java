@@ -20,9 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ShardedCluster implements AutoCloseable {
     /** As with the defaults, the snapshot history has passed a migration when its cleanup starts. */
-    static final int ORPHAN_DELAY_SECONDS = 10;
-
     private static final int HISTORY_SECONDS = 5;
+
     private static final Path ROOT = SizeBench.ROOT.resolve("cluster");
 
     /** Totals of all shard members. */
@@ -76,7 +75,7 @@ final class ShardedCluster implements AutoCloseable {
                 "--wiredTigerCacheSizeGB",
                 Double.toString(settings.cacheMegabytes() / 1024.0)));
         List<String> parameters = new ArrayList<>(isMongodb() ? List.of() : settings.parameters());
-        parameters.add("orphanCleanupDelaySecs=" + ORPHAN_DELAY_SECONDS);
+        parameters.add("orphanCleanupDelaySecs=" + settings.cleanupDelay());
         parameters.add("minSnapshotHistoryWindowInSeconds=" + HISTORY_SECONDS);
         parameters.forEach(parameter -> options.addAll(List.of("--setParameter", parameter)));
         return start("mongod", 2 + number, options);

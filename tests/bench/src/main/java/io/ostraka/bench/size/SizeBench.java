@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
     private static final List<String> CASES =
-            List.of("uncached", "files", "collections", "apply", "expiry", "failover");
+            List.of("uncached", "files", "collections", "apply", "expiry", "failover", "large", "logs");
     private static final List<String> MOVE_CASES = List.of("add", "grow");
 
     private SizeBench() {}
@@ -46,6 +46,8 @@ public final class SizeBench {
                 case "uncached" -> UncachedCase.run(Path.of(arguments.getFirst()));
                 case "add" -> MoveCases.addShard(settings);
                 case "grow" -> MoveCases.growAndShrink(settings);
+                case "large" -> LargeDocumentCase.run(settings.mongodb());
+                case "logs" -> LogCase.run(settings.mongodb());
                 case "files" -> ManyFilesCase.run();
                 case "collections" -> ManyCollectionsCase.run();
                 case "apply" -> ReplicationCases.applyShare();
@@ -53,6 +55,12 @@ public final class SizeBench {
                 default -> ReplicationCases.failover();
             }
         }
+    }
+
+    static Server emptyMongodb(Path programs) throws IOException {
+        Path directory = ROOT.resolve("empty-mongodb");
+        Directories.delete(directory);
+        return new Server(List.of(programs.resolve("mongod").toString()), directory, port(3));
     }
 
     /** Ports are fixed, because a kept directory names its own in the replica set configuration. */
