@@ -280,8 +280,9 @@ final class ServerCommand {
         private static StorageLimits limits(ServerSettings settings) {
             try {
                 return StorageLimits.forCache(
-                        settings.cacheBytes(),
-                        parameter(settings, "rocksdbOptions").orElse(""));
+                                settings.cacheBytes(),
+                                parameter(settings, "rocksdbOptions").orElse(""))
+                        .withCompressor(settings.compressor());
             } catch (CommandException e) {
                 throw new StartRefused(e.getMessage());
             }

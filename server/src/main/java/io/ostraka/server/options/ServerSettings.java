@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.storage.BlockCompressor;
 import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ public record ServerSettings(
         SlowSettings slow,
         OplogTruncator.Limits oplog,
         long cacheBytes,
+        BlockCompressor compressor,
         int verbosity,
         List<String> parameters,
         List<String> withoutEffect,
@@ -80,6 +82,8 @@ public record ServerSettings(
 
     /** Connections at once, where none is set: what MongoDB takes. */
     public static final int DEFAULT_MAX_CONNECTIONS = 65_536;
+
+    private static final String COMPRESSOR = "wiredTigerCollectionBlockCompressor";
 
     /** What was asked for instead of a start. */
     public enum Only {
@@ -155,6 +159,7 @@ public record ServerSettings(
                 slow(given),
                 oplog(given),
                 CacheSize.of(given),
+                given.value(COMPRESSOR).flatMap(BlockCompressor::named).orElse(BlockCompressor.DEFAULT),
                 given.number("verbose", 0, 0, 5),
                 parameters(given),
                 withoutEffect(table, given),
@@ -295,6 +300,11 @@ public record ServerSettings(
         // Earlier releases accept any value.
         if (!localThreshold(given).equals(given.value("localThreshold"))) {
             sentences.add("--localThreshold has no effect here: it must be 0 to 999999999 milliseconds");
+        }
+        if (given.value(COMPRESSOR)
+                .filter(name -> BlockCompressor.named(name).isEmpty())
+                .isPresent()) {
+            sentences.add("--" + COMPRESSOR + " has no effect here: it must be none, snappy, zlib or zstd");
         }
         for (String flag : given.flags()) {
             Option option = table.flag(flag).orElseThrow();

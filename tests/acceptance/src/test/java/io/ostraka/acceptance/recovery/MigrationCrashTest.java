@@ -4,27 +4,34 @@ import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.server.process.RouterProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Kills a shard before each durable step of a migration whose range arrives as table files. */
+/** Kills a shard or the config server before each durable step of a migration whose range arrives as table files. */
 class MigrationCrashTest {
     private static final List<Document> DOCUMENTS = IntStream.range(0, 1_500)
             .mapToObj(id -> new Document("_id", id).append("k", id % 7).append("padding", "x".repeat(4_000)))
@@ -66,6 +73,44 @@ class MigrationCrashTest {
             }
             assertThat(covered)
                     .anyMatch(step -> step.contains(recipient.equals("victim") ? "TableIngestion" : "Engine.write"));
+        }
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void theConfigServerResumesAfterEachOfItsWrites() throws Exception {
+        try (ClusterByHand shards = new ClusterByHand(root, 1);
+                Mongod victim = new Mongod(root.resolve("victim"), "--configsvr", "--replSet", "victim")) {
+            new Admin(victim.startWithDebugger().client())
+                    .run(format(
+                            "{replSetInitiate: {_id: 'victim', members: [{_id: 0, host: '%s'}]}}", victim.address()));
+            try (RouterProcess router =
+                            RouterProcess.start(InProcess.settings(0, Optional.empty()), "victim/" + victim.address());
+                    MongoClient client = MongoClients.create("mongodb://" + router.address())) {
+                Admin admin = new Admin(client);
+                for (String name : List.of("donor", "recipient")) {
+                    admin.run(new Document(
+                            "addShard",
+                            name + "/"
+                                    + shards.set(MemberProcess.Kind.SHARD, name, 1)
+                                            .getFirst()));
+                }
+                admin.run("{balancerStop: 1}");
+                admin.run("{enableSharding: 'd', primaryShard: 'donor'}");
+                AtomicInteger writesLeft = new AtomicInteger();
+                int round = 0;
+                while (writesLeft.get() <= 0) {
+                    writesLeft.set(++round);
+                    admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+                    migrate(
+                            admin,
+                            victim,
+                            "recipient",
+                            step -> step.contains("Engine.write") && writesLeft.decrementAndGet() == 0);
+                }
+                assertThat(round).isGreaterThan(3);
+            }
         }
     }
 
