@@ -44,6 +44,7 @@ import io.ostraka.router.monitor.KeyRemedies;
 import io.ostraka.router.monitor.MonitorCommands;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.BroadcastMonitor;
+import io.ostraka.router.transaction.ConnectionPins;
 import io.ostraka.router.write.ShardWriteConcern;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
@@ -51,6 +52,7 @@ import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.server.LoadBalancedConnections;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.server.WireServer;
 import io.ostraka.wire.transport.Acceptor;
@@ -121,6 +123,7 @@ public final class Router implements AutoCloseable {
     private final ClusterServices services;
     private final Dispatcher dispatcher;
     private final WireServer server;
+    private final LoadBalancedConnections loadBalanced;
     private final RouterPing ping;
     private final QueryAnalyzer analyzer;
 
@@ -213,6 +216,10 @@ public final class Router implements AutoCloseable {
                 parts.ids(),
                 parts.serverLimits(),
                 parts.spill()));
+        loadBalanced = new LoadBalancedConnections(
+                server,
+                new ConnectionPins(
+                        services.cursors(), services.gather().transactions().committer()));
         server.everySecond(ends::expire);
         server.everySecond(analyzer::flush);
         server.everySecond(concerns::refreshIfExpired);
@@ -291,6 +298,11 @@ public final class Router implements AutoCloseable {
         server.serve(acceptor);
     }
 
+    /** Serves the load balancer port. Takes ownership of the acceptor. */
+    public void serveLoadBalancer(Acceptor acceptor) {
+        loadBalanced.serve(acceptor);
+    }
+
     /** The commands a client may send, for the compatibility page. */
     public CommandTable commands() {
         return dispatcher.table();
@@ -313,6 +325,7 @@ public final class Router implements AutoCloseable {
     /** Ends all requests, then lets go of the cluster. */
     @Override
     public void close() {
+        loadBalanced.drain();
         ping.close();
         server.close();
         services.threads().close();

@@ -220,6 +220,7 @@ public final class RoleBasedAccess implements AccessControl {
     private boolean isSetup(Command<?> command, Fields fields, Client client) {
         if (hadUsers
                 || !parameters.localhostException()
+                || client.connection().isProxied()
                 || !command.is(CommandTrait.LOCALHOST_SETUP)
                 || !Set.of("admin", "$external").contains(fields.database())
                 || client.connection()

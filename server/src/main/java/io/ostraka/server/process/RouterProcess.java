@@ -3,6 +3,7 @@ package io.ostraka.server.process;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
+import io.ostraka.wire.transport.Acceptor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +21,10 @@ public final class RouterProcess implements AutoCloseable {
     private RouterProcess(ProcessSettings settings, String configdb, RouterSpill spill) {
         this.spill = spill;
         ProcessAccess access = new ProcessAccess(settings);
+        LoadBalancerPort balancerPort = new LoadBalancerPort(settings);
         ports = new Ports(settings);
         try {
+            balancerPort.bind();
             router = new Router(
                     new Router.Parts(
                             ports.info("mongos"),
@@ -35,7 +38,7 @@ public final class RouterProcess implements AutoCloseable {
                             settings.log(),
                             settings.hooks(),
                             settings.parameters().sessionTimeout(),
-                            access.withParameters(settings.serverParameters()),
+                            access.withParameters(balancerPort.withParameter(settings.serverParameters())),
                             settings.parameters().others(),
                             settings.parameters().testCommands(),
                             Foundation.slow(settings),
@@ -45,8 +48,10 @@ public final class RouterProcess implements AutoCloseable {
                     (dispatcher, remedies) -> List.of(new ShardKeyReportCommand(dispatcher, remedies)));
         } catch (RuntimeException e) {
             ports.close();
+            balancerPort.acceptors().forEach(Acceptor::close);
             throw e;
         }
+        balancerPort.acceptors().forEach(router::serveLoadBalancer);
         ports.serve(router::serve);
     }
 

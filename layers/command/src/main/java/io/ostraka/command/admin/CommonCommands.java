@@ -116,10 +116,7 @@ public final class CommonCommands {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
         sections.put(
                 "connections",
-                () -> parts.server()
-                        .get()
-                        .map(server -> server.counters().connections())
-                        .orElseGet(BsonDocument::new));
+                () -> parts.server().get().map(WireServer::connectionStatus).orElseGet(BsonDocument::new));
         sections.put(
                 "network",
                 () -> parts.server()

@@ -31,7 +31,7 @@ import org.bson.types.ObjectId;
 /**
  * Implements {@code hello} and {@code isMaster}.
  *
- * <pre>{ hello: 1, helloOk: b?, client: {…}?, compression: [name]?, topologyVersion: {…}?, maxAwaitTimeMS: n? }</pre>
+ * <pre>{ hello: 1, helloOk: b?, loadBalanced: b?, client: {…}?, compression: [name]?, topologyVersion: {…}?, maxAwaitTimeMS: n? }</pre>
  *
  * Given the current topology version, it waits for a change or for {@code maxAwaitTimeMS}. The connection handles
  * streaming.
@@ -40,7 +40,7 @@ final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
     private static final long LONGEST_WAIT_MILLIS = 600_000;
 
     /** The arguments; {@code await} is present for an awaitable hello. */
-    record Request(boolean helloOk, List<BsonValue> compression, Optional<Await> await) {}
+    record Request(boolean helloOk, boolean loadBalanced, List<BsonValue> compression, Optional<Await> await) {}
 
     record Await(ObjectId processId, long counter, long millis) {}
 
@@ -61,7 +61,11 @@ final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
 
     private static Request parseRequest(Fields fields) {
         fields.ignoreUnknown(); // newer clients introduce themselves with fields not known here
-        return new Request(fields.bool("helloOk", false), fields.array("compression"), await(fields));
+        return new Request(
+                fields.bool("helloOk", false),
+                fields.bool("loadBalanced", false),
+                fields.array("compression"),
+                await(fields));
     }
 
     private static Optional<Await> await(Fields fields) {
@@ -104,6 +108,9 @@ final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
         topology.told(version, writable);
         reply.append(legacy ? "ismaster" : "isWritablePrimary", BsonBoolean.valueOf(writable));
         reply.append("topologyVersion", version);
+        if (operation.client().connection().negotiateLoadBalancing(request.loadBalanced())) {
+            reply.append("serviceId", version.get("processId"));
+        }
         reply.putAll(role.helloFields(
                 operation.client().ofCluster()
                         ? ""

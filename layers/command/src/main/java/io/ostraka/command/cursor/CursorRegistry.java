@@ -13,6 +13,7 @@ import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Connection;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -26,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.Document;
 
@@ -166,6 +168,18 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     /** Ends all cursors of a session. */
     public void killSession(RawDocument lsid) {
         killIf(entry -> entry.lsid.filter(lsid::equals).isPresent());
+    }
+
+    /** Kills the cursors that were opened on a connection. */
+    public void killOpenedOn(Connection connection) {
+        killIf(entry -> entry.owner.connection().equals(connection));
+    }
+
+    /** Returns the commands of the open cursors that were opened on a connection. */
+    public Stream<RawDocument> openedOn(Connection connection) {
+        return open.values().stream()
+                .filter(entry -> entry.owner.connection().equals(connection))
+                .map(entry -> entry.opened);
     }
 
     /** Ends the cursors that were opened in a transaction. */

@@ -21,6 +21,9 @@ public final class Connection {
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>(2);
     private volatile Optional<String> certificateSubject = Optional.empty();
     private volatile boolean authenticated;
+    private volatile boolean proxied;
+    private volatile boolean greeted;
+    private volatile boolean loadBalanced;
     private volatile String serverName = "";
     /** A race only repeats a binding. */
     private @Nullable Binding lastSession;
@@ -61,6 +64,30 @@ public final class Connection {
 
     public void setServerName(String name) {
         serverName = name;
+    }
+
+    /** Whether this arrived on the load balancer port, so that the remote address is not the client's own. */
+    public boolean isProxied() {
+        return proxied;
+    }
+
+    public void markProxied() {
+        proxied = true;
+    }
+
+    /** Whether the client's cursors and transaction end with this connection. */
+    public boolean isLoadBalanced() {
+        return loadBalanced;
+    }
+
+    /** Records a {@code hello}, and returns whether it starts load-balanced mode. Only a proxied connection's first can. */
+    public boolean negotiateLoadBalancing(boolean requested) {
+        if (greeted) {
+            return false;
+        }
+        greeted = true;
+        loadBalanced = proxied && requested;
+        return loadBalanced;
     }
 
     public boolean isAuthenticated() {

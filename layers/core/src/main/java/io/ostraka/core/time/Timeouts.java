@@ -92,6 +92,10 @@ public enum Timeouts {
             Period.MINUTE,
             "A DDL step that a shard rejects and that cannot be rolled back",
             "The shard's error; the step is retried"),
+    ROUTER_DRAIN(
+            Period.FIFTEEN_SECONDS,
+            "The requests, cursors and transactions of [load-balanced](load-balancer.md) clients, when a router stops",
+            "`InterruptedAtShutdown`, or a closed connection"),
     KEY_SAMPLE(
             Period.MINUTE,
             "A shard's sample of keys, before resharding",

@@ -56,6 +56,7 @@ public final class RoutedTransactions {
         RoutedTransaction transaction = new RoutedTransaction(TransactionId.of(operation), snapshotOptions(operation));
         register(transaction).ifPresent(replaced -> committer.abortImplicitly(replaced, "superseded"));
         counters.started();
+        ConnectionPins.pin(operation.client().connection(), transaction);
         return transaction;
     }
 

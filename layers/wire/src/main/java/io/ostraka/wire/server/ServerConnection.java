@@ -75,6 +75,8 @@ final class ServerConnection {
     /** Whether the server was full when it accepted this connection. */
     private final boolean clusterOnly;
 
+    private final Optional<LoadBalancedConnections> balanced;
+
     private volatile Client client;
 
     /** The next {@code getMore} of an exhaust cursor. It runs as a new request, with its own memory account. */
@@ -92,7 +94,9 @@ final class ServerConnection {
             long number,
             Optional<ClusterHandshake> handshake,
             int requestsAtOnce,
-            boolean clusterOnly) {
+            boolean clusterOnly,
+            Optional<LoadBalancedConnections> balanced) {
+        this.balanced = balanced;
         this.clusterOnly = clusterOnly;
         this.server = server;
         this.link = link;
@@ -150,6 +154,16 @@ final class ServerConnection {
     /** Serves until either end closes. */
     void serve() {
         try {
+            if (balanced.isPresent()) {
+                client.connection().markProxied();
+                link.readProxyHeader()
+                        .ifPresent(source -> LogEvent.log(
+                                LOG.atInfo(),
+                                20_006_984,
+                                "The connection from {remote} is proxied for {sourceClient}",
+                                link.remote(),
+                                source));
+            }
             link.negotiate().ifPresent(client.connection()::setCertificateSubject);
             client.connection().setServerName(link.serverName());
             boolean open = true;
@@ -167,6 +181,7 @@ final class ServerConnection {
             LOG.debug("the connection from {} ended", link.remote(), ended);
         } finally {
             link.close();
+            balanced.ifPresent(port -> port.closed(client.connection()));
         }
     }
 
@@ -448,6 +463,9 @@ final class ServerConnection {
     }
 
     private Reply run(Message message, CompletableFuture<CommandException> killed) throws IOException {
+        if (balanced.isPresent()) {
+            balanced.get().admitRequest(client.connection());
+        }
         counters.begin();
         try {
             Reply reply = server.handler().run(message, client, killed);

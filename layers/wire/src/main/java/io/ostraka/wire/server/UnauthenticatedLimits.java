@@ -61,7 +61,8 @@ final class UnauthenticatedLimits {
             return false;
         }
         // An operator's shell may stay idle under the localhost exception.
-        boolean local = link.remoteAddress().map(InetAddress::isLoopbackAddress).orElse(true);
+        boolean local = !client.connection().isProxied()
+                && link.remoteAddress().map(InetAddress::isLoopbackAddress).orElse(true);
         boolean idle = receivedAny
                 ? !local && exceeds(idleSince, Timeouts.UNAUTHENTICATED_IDLE.nanos())
                 : exceeds(idleSince, Timeouts.UNAUTHENTICATED_TRANSFER.nanos());

@@ -31,6 +31,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,17 +97,29 @@ public final class WireServer implements AutoCloseable {
     }
 
     /** Serves what arrives at an acceptor, from now on. The server closes it. */
-    public synchronized void serve(Acceptor acceptor) {
+    public void serve(Acceptor acceptor) {
+        serve(acceptor, Optional.empty());
+    }
+
+    synchronized void serve(Acceptor acceptor, Optional<LoadBalancedConnections> balanced) {
         if (isClosing()) {
             acceptor.close();
             return;
         }
         acceptors.add(acceptor);
-        startVital("listener", () -> listen(acceptor));
+        startVital("listener", () -> listen(acceptor, balanced));
     }
 
     public NetworkCounters counters() {
         return counters;
+    }
+
+    /** Returns {@code serverStatus.connections}. */
+    public BsonDocument connectionStatus() {
+        long loadBalanced = clients().stream()
+                .filter(client -> client.connection().isLoadBalanced())
+                .count();
+        return counters.connections().append("loadBalanced", new BsonInt32((int) loadBalanced));
     }
 
     /** The clients connected now. */
@@ -190,10 +204,10 @@ public final class WireServer implements AutoCloseable {
         };
     }
 
-    private void listen(Acceptor acceptor) {
+    private void listen(Acceptor acceptor, Optional<LoadBalancedConnections> balanced) {
         while (!isClosing()) {
             try {
-                admit(acceptor.accept());
+                admit(acceptor.accept(), balanced);
             } catch (IOException failed) {
                 if (acceptor.isClosed() || isClosing()) {
                     return;
@@ -214,7 +228,7 @@ public final class WireServer implements AutoCloseable {
         }
     }
 
-    private void admit(Link link) {
+    private void admit(Link link, Optional<LoadBalancedConnections> balanced) {
         slots.updateLimit();
         if (requiresAuthentication() && slots.needsEviction()) {
             slots.evict(nanos()).forEach(this::closeEvicted);
@@ -227,7 +241,7 @@ public final class WireServer implements AutoCloseable {
         long number = counters.open();
         Optional<ClusterHandshake> handshake = parts.clusterKey().map(key -> new ClusterHandshake(key, parts.ids()));
         ServerConnection connection = new ServerConnection(
-                this, link, number, handshake, parts.limits().perClusterConnection(), full);
+                this, link, number, handshake, parts.limits().perClusterConnection(), full, balanced);
         if (full) {
             provisional.add(connection, nanos()).ifPresent(this::rejectIfProvisional);
         } else {

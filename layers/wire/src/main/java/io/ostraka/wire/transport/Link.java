@@ -22,6 +22,11 @@ public interface Link extends Closeable {
         return Optional.empty();
     }
 
+    /** Reads a PROXY protocol header before {@link #negotiate}, and returns the client that it names. */
+    default Optional<String> readProxyHeader() throws IOException {
+        return Optional.empty();
+    }
+
     /** Lowers the size limit of the following frames. Links within one JVM allocate nothing and ignore it. */
     default void limitFrames(int maxBytes) {}
 

@@ -136,6 +136,16 @@ final class SocketLink implements Link {
         }
     }
 
+    @Override
+    public Optional<String> readProxyHeader() throws IOException {
+        receivingSince = clock.nanos() | 1;
+        try {
+            return ProxyHeader.read(in);
+        } finally {
+            receivingSince = 0;
+        }
+    }
+
     /** A message length can resemble a TLS record, but a request has 0 or -1 where a ClientHello has its version. */
     private static boolean isClientHello(byte[] header) {
         int responseTo = Bytes.getInt(header, RESPONSE_TO_OFFSET);
