@@ -62,6 +62,8 @@
     <snappy.version>1.1.10.12</snappy.version>
     <zstd.version>1.5.7-28</zstd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <aws.version>2.61.7</aws.version>
+    <tink.version>1.24.0</tink.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -70,6 +72,8 @@
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
+    <!-- The libraries that only backup and restore load. -->
+    <backup.groups>software.amazon.awssdk,org.reactivestreams,com.google.crypto.tink</backup.groups>
     <!-- -Dquick leaves out the checks of style and licence, for the loop between edit and test. -->
     <test.memory>-Xmx1g</test.memory>
     <!-- Short tests end before the optimizing compiler pays off. -->
@@ -227,6 +231,7 @@
             <includedLicenses>
               <includedLicense>Apache-2.0</includedLicense>
               <includedLicense>MIT</includedLicense>
+              <includedLicense>MIT-0</includedLicense>
               <includedLicense>BSD</includedLicense>
               <includedLicense>EPL-2.0</includedLicense>
               <includedLicense>Unicode-3.0</includedLicense>

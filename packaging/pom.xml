@@ -22,7 +22,17 @@
           <execution>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
-            <configuration><includeScope>runtime</includeScope></configuration>
+            <configuration><includeScope>runtime</includeScope><excludeGroupIds>${backup.groups}</excludeGroupIds></configuration>
+          </execution>
+          <execution>
+            <!-- assemble.sh keeps this directory off the servers' class path. -->
+            <id>backup-libraries</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/dependency/backup</outputDirectory>
+              <includeGroupIds>${backup.groups}</includeGroupIds>
+            </configuration>
           </execution>
         </executions>
       </plugin>

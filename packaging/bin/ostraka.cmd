@@ -25,8 +25,11 @@ set /a "HEAP=MEGABYTES*2/5"
 if %HEAP% GTR 31744 set "HEAP=31744"
 set OSTRAKA_JVM_OPTIONS=-Xmx%HEAP%m -Dostraka.memoryMegabytes=%MEGABYTES% %OSTRAKA_JVM_OPTIONS%
 :run
+set "CLASSES=%ROOT%\lib\ostraka.jar"
+if "%~1"=="backup" set "CLASSES=%CLASSES%;%ROOT%\lib\backup\*"
+if "%~1"=="restore" set "CLASSES=%CLASSES%;%ROOT%\lib\backup\*"
 set "PROGRAM="
 if /i "%~n0"=="mongod" set "PROGRAM=mongod"
 if /i "%~n0"=="mongos" set "PROGRAM=mongos"
-"%JAVA%" "@%ROOT%\conf\jvm-required.options" %OSTRAKA_JVM_OPTIONS% -cp "%ROOT%\lib\ostraka.jar" io.ostraka.server.cli.Main %PROGRAM% %*
+"%JAVA%" "@%ROOT%\conf\jvm-required.options" %OSTRAKA_JVM_OPTIONS% -cp "%CLASSES%" io.ostraka.server.cli.Main %PROGRAM% %*
 exit /b %ERRORLEVEL%

@@ -46,6 +46,7 @@ public final class Main {
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
                    ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
                    ostraka bench backup DIR [MB]  backup and restore beside the database tools in DIR
+                   ostraka bench backup-s3 [MB [ROUNDS]]  backup to SeaweedFS beside backup to a directory
                    ostraka bench sync DIR [MB [SECONDS]]  a live move from the MongoDB in DIR, beside its database tools
                    ostraka bench network MS MBIT LOSS [DIR]  a cluster across slow links, or the MongoDB in DIR; needs root
                    ostraka bench shards [COUNT ...]    CPU time and messages of each role, from 1 to 50 shards
@@ -83,6 +84,7 @@ public final class Main {
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "compare", "concurrent", "contention", "rebalance", "generated", "standard" ->
                 CompareCommand.run(what, Arrays.asList(rest));
+            case "backup-s3" -> BackupBench.runS3(Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
             case "sync" -> SyncBench.run(Arrays.asList(rest));
             case "network" -> NetworkBench.run(Arrays.asList(rest));

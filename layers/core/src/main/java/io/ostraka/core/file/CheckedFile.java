@@ -18,7 +18,12 @@ public final class CheckedFile {
      * @param text one line or several; no line break at its end
      */
     public static void replace(Path file, String text) throws IOException {
-        Durable.replace(file, text + "\n" + checksum(text) + "\n");
+        Durable.replace(file, encode(text));
+    }
+
+    /** Appends the checksum line. */
+    public static String encode(String text) {
+        return text + "\n" + checksum(text) + "\n";
     }
 
     /** The text of a file that was written here; empty if it is damaged. */
@@ -29,6 +34,11 @@ public final class CheckedFile {
         } catch (CharacterCodingException damaged) {
             return Optional.empty();
         }
+        return decode(all);
+    }
+
+    /** Removes the checksum line, or returns empty if it does not match. */
+    public static Optional<String> decode(String all) {
         int end = all.lastIndexOf('\n', all.length() - 2);
         boolean whole = end >= 0 && all.substring(end + 1).equals(checksum(all.substring(0, end)) + "\n");
         return whole ? Optional.of(all.substring(0, end)) : Optional.empty();

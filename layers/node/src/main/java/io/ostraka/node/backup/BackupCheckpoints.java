@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,17 +85,42 @@ public final class BackupCheckpoints {
         }
     }
 
-    /** Reads the next part of a file. Throws NoSuchKey if this member does not have the checkpoint. */
-    public ByteBuffer read(UUID lease, UUID file, long offset, IntFunction<ByteBuffer> allocator) {
+    private Entry find(UUID lease, UUID file) {
         Checkpoint checkpoint = open.get(lease);
         Entry entry = checkpoint == null ? null : checkpoint.files().get(file);
         if (entry == null) {
             throw ErrorCode.NO_SUCH_KEY.because("This member has no checkpoint file %s for backup %s", file, lease);
         }
+        keepAlive(lease);
+        return entry;
+    }
+
+    /** Verifies a table's blocks for a backup that has no local copy, and returns the CRC32C of any file. */
+    public long verify(UUID lease, UUID file) {
+        Path path = find(lease, file).path();
+        try (FileChannel in = FileChannel.open(path)) {
+            if (TableFiles.isTable(path.toString())) {
+                TableFiles.verifyUnmapped(path);
+            }
+            CRC32C crc = new CRC32C();
+            ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
+            while (in.read(buffer.clear()) >= 0) {
+                crc.update(buffer.flip());
+            }
+            return crc.getValue();
+        } catch (IOException e) {
+            throw ErrorCode.OPERATION_FAILED.because(
+                    "The checkpoint file %s is damaged. Resync its member. Details: %s", path, e);
+        }
+    }
+
+    /** Reads the next part of a file. Throws NoSuchKey if this member does not have the checkpoint. */
+    public ByteBuffer read(UUID lease, UUID file, long offset, IntFunction<ByteBuffer> allocator) {
+        Entry entry = find(lease, file);
         if (offset >= entry.size()) {
             throw ErrorCode.BAD_VALUE.because("Offset %d is past the end of checkpoint file %s", offset, file);
         }
-        keepAlive(lease);
+
         try (FileChannel in = FileChannel.open(entry.path())) {
             ByteBuffer data = allocator.apply((int) Math.min(READ_BYTES, entry.size() - offset));
             for (int at = 0; at < data.limit(); ) {

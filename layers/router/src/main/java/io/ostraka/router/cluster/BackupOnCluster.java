@@ -4,13 +4,17 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.BackupSpecs;
 import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -18,7 +22,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
-/** Forwards backup commands to the primary of one shard, so that a backup needs only a router's address and users. */
+/** Forwards backup commands to a member of one shard, so that a backup needs only a router's address and users. */
 @NullMarked
 final class BackupOnCluster {
     private final ClusterServices services;
@@ -29,7 +33,10 @@ final class BackupOnCluster {
 
     List<Command<?>> all() {
         return List.of(
-                BackupSpecs.TOPOLOGY.withParser(_ -> 1).handle((_, operation) -> topology(operation)),
+                BackupSpecs.TOPOLOGY
+                        .withParser(fields -> fields.string("shard"))
+                        .handle((shard, operation) ->
+                                shard.isPresent() ? members(new ShardId(shard.get()), operation) : topology(operation)),
                 BackupSpecs.LEASE.handleRaw(this::forward),
                 BackupSpecs.CHECKPOINT.handleRaw(this::forward),
                 BackupSpecs.READ_FILE.handleRaw(this::forward),
@@ -46,11 +53,31 @@ final class BackupOnCluster {
                         .toList()));
     }
 
+    private BsonDocument members(ShardId shard, Operation operation) {
+        ReplicaSetClient set = services.shards().get(shard, operation);
+        set.discover(operation);
+        return new BsonDocument(
+                        "hosts",
+                        new BsonArray(set.hosts().stream().map(BsonString::new).toList()))
+                .append("primary", new BsonString(set.primary()));
+    }
+
     private RawDocument forward(Fields fields, Operation operation) {
         ShardId shard = new ShardId(fields.requiredString("shard"));
-        RawDocument command =
-                Forward.without(operation.request(), Set.of("shard")).build();
-        return withoutStatus(services.shards().get(shard, operation).run("admin", command, Map.of(), true, operation));
+        ReplicaSetClient set = services.shards().get(shard, operation);
+        RawBuilder command = Forward.without(operation.request(), Set.of("shard", "member"));
+        Optional<String> member = fields.string("member");
+        if (member.isEmpty()) {
+            return withoutStatus(set.run("admin", command.build(), Map.of(), true, operation));
+        }
+        if (!set.hosts().contains(member.get())) {
+            set.discover(operation); // Another router may have listed the member.
+            throw ErrorCode.HOST_NOT_FOUND.because("%s is not a known member of shard %s", member.get(), shard.name());
+        }
+        command.openDocument("$readPreference")
+                .put("mode", "secondaryPreferred")
+                .close();
+        return withoutStatus(set.runOn(member.get(), "admin", command.build(), operation));
     }
 
     /** Cuts off {@code ok} and the shard's times in place, to avoid copying file data. Nothing else refers to the reply. */

@@ -17,7 +17,6 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.Manifest;
-import io.ostraka.backup.archive.RedoFile;
 import io.ostraka.backup.restore.RestorePoint;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.change.Change;
@@ -93,10 +92,10 @@ class PointInTimeTest {
 
     /** Returns every restorable time at which a replica set changed. */
     private List<BsonTimestamp> changeTimes() {
-        Manifest manifest = Manifest.read(archive().resolve("00000001"));
+        Manifest manifest = new Archive(archive()).manifest("00000001");
         TreeSet<BsonTimestamp> times = new TreeSet<>();
         for (Manifest.Part part : manifest.parts()) {
-            manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
+            manifest.redo(part).scan(part.log().bytes(), record -> {
                 if (record.entries().stream()
                         .flatMap(entry -> ProposalCodec.decode(entry.proposal()).changes().stream())
                         .anyMatch(change -> !(change instanceof Change.RedoLease))) {

@@ -16,7 +16,6 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.BackupException;
-import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.cli.BackupTool;
 import io.ostraka.core.file.Directories;
@@ -31,6 +30,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -131,7 +131,7 @@ class ReplicaSetBackupTest {
         insert(2, 10);
         assertThat(ToolRun.succeeds("backup", "--uri", uri, "--to", archive, "--keep", 1))
                 .contains("Copied 0.");
-        assertThat(new Archive(archive).backups()).containsExactly(archive.resolve("00000002"));
+        assertThat(new Archive(archive).backups()).containsExactly("00000002");
         assertThat(restoredIds()).containsExactly(1, 2);
         assertThat(directory.resolve("source/ostraka.checkpoints")).isEmptyDirectory();
         try (View view = source.member().view()) {
@@ -225,9 +225,10 @@ class ReplicaSetBackupTest {
         try (ToolRun run = ToolRun.follow(uri, archive, "--interval", 3)) {
             run.awaitOutput("00000002 covers");
         }
-        assertThat(Manifest.read(archive.resolve("00000001"))
+        assertThat(new Archive(archive)
+                        .manifest("00000001")
                         .range()
-                        .overlaps(Manifest.read(archive.resolve("00000002")).range()))
+                        .overlaps(new Archive(archive).manifest("00000002").range()))
                 .isTrue();
     }
 
@@ -254,7 +255,11 @@ class ReplicaSetBackupTest {
             admin.run(
                     "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['backupReadFile'], errorCode: 6}}");
             ToolRun run = new ToolRun(
-                    "backup", "--uri", "mongodb://" + source.address() + "/?replicaSet=rs", "--to", archive);
+                    "backup",
+                    "--uri",
+                    "mongodb://" + source.address() + "/?replicaSet=rs&readPreference=primary",
+                    "--to",
+                    archive);
             run.awaitOutput("Retrying");
             insert(2, 10);
             admin.run("{replSetStepDown: 60}");
@@ -326,6 +331,50 @@ class ReplicaSetBackupTest {
         assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).contains("unfinished", "--time");
         assertThat(backup()).contains("Replacing the damaged file");
         ToolRun.succeeds("backup", "--verify", archive);
+    }
+
+    @Test
+    void anEncryptedDirectoryNeedsItsKeyAndNamesDamage() throws IOException {
+        String key = "--encryptionKeyFile=" + Files.writeString(directory.resolve("key"), "A".repeat(43));
+        String wrong = "--encryptionKeyFile=" + Files.writeString(directory.resolve("wrong"), "E".repeat(43));
+        try (var _ = ToolRun.follow(uri, archive, key)) {
+            insert(2, 100);
+        }
+        assertThat(restoredIds(key)).containsExactly(1, 2);
+        assertThat(ToolRun.fails("backup", "--uri", uri, "--to", archive)).contains("is encrypted");
+        assertThat(ToolRun.fails("backup", "--uri", uri, "--to", archive, wrong))
+                .contains("wrong key");
+        for (Path file : Directories.list(archive.resolve("00000001"), ".*")) {
+            byte[] intact = Files.readAllBytes(file);
+            assertThat(new String(intact, StandardCharsets.ISO_8859_1)).doesNotContain("replicaSet", "start", "things");
+            Files.write(file, Arrays.copyOf(intact, intact.length - 1));
+            assertThat(ToolRun.fails("backup", "--verify", archive, key)).contains(file + " is damaged");
+            Files.write(file, intact);
+        }
+        Path plain = directory.resolve("plain");
+        ToolRun.succeeds("backup", "--uri", uri, "--to", plain);
+        assertThat(ToolRun.fails("backup", "--uri", uri, "--to", plain, key)).contains("is not encrypted");
+    }
+
+    @Test
+    @Tag("long")
+    void aSecondarySuppliesTheCheckpointUnlessItFails() throws IOException {
+        try (MemberProcess second = open(directory.resolve("second"), 0);
+                MongoClient direct = ClusterByHand.direct(second.address())) {
+            addMember(source, second);
+            Awaiting.await(() -> new Admin(client).run("{hello: 1}").toJson().contains(second.address()));
+            Object[] backup = {"backup", "--uri", "mongodb://" + source.address() + "/?replicaSet=rs", "--to", archive};
+            assertThat(ToolRun.succeeds(backup)).contains("from the secondary " + second.address());
+            insert(2, 10);
+            assertThat(ToolRun.succeeds(backup)).contains("from the secondary", "Copied 0.");
+            assertThat(restoredIds()).containsExactly(1, 2);
+            assertThat(directory.resolve("second/ostraka.checkpoints")).isEmptyDirectory();
+            new Admin(direct)
+                    .run(
+                            "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['backupReadFile'], errorCode: 96}}");
+            assertThat(ToolRun.succeeds(backup)).contains("Skipping the secondary");
+            assertThat(restoredIds()).containsExactly(1, 2);
+        }
     }
 
     private void assertRejected() {

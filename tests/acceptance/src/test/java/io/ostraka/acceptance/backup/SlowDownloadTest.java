@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,7 @@ class SlowDownloadTest {
                 try {
                     new BackupJob(
                                     client,
+                                    Optional.empty(),
                                     new Archive(archive),
                                     new BackupJob.Settings(
                                             true, Duration.ZERO, 1, 1 << 30, true, Duration.ofSeconds(10)),

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -95,7 +96,8 @@ class ArchiveTest {
                     "--uri",
                     uri,
                     "--to",
-                    parent.resolve("backup").toString()));
+                    parent.resolve("backup").toString(),
+                    "--encryptionKeyFile=" + Files.writeString(parent.resolve("backup.key"), "A".repeat(43))));
             assertThat(server.stop()).isZero();
         }
     }
@@ -103,8 +105,11 @@ class ArchiveTest {
     private static void assertSbomListsEveryJar(Path home) throws Exception {
         String sbom = Document.parse(Files.readString(home.resolve("sbom.cdx.json"), StandardCharsets.UTF_8))
                 .toJson();
-        List<Path> jars = Directories.list(home.resolve("lib"), ".*-.*jar");
-        assertThat(jars).isNotEmpty();
+        List<Path> jars = new ArrayList<>(Directories.list(home.resolve("lib"), ".*-.*jar"));
+        assertThat(jars)
+                .isNotEmpty()
+                .noneMatch(jar -> jar.getFileName().toString().matches("(s3|tink)-.*"));
+        jars.addAll(Directories.list(home.resolve("lib/backup"), ".*"));
         assertThat(sbom).contains("pkg:maven/io.netty/netty-handler@");
         for (Path jar : jars) {
             assertThat(sbom)

@@ -110,6 +110,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.backup.s3..",
                                 "io.ostraka.lab.file..", // URLDecoder, here and in sync
                                 "io.ostraka.sync.cli..",
                                 "io.ostraka.console..",
@@ -120,6 +121,8 @@ class StructureTest {
                                 "io.ostraka.server.process..",
                                 "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
                                 ),
+                        only("software.amazon..", "io.ostraka.backup.s3.."),
+                        only("com.google.crypto..", "io.ostraka.backup.archive.."),
                         only("io.micrometer..", "io.ostraka.console.."),
                         only("io.prometheus..", "io.ostraka.console.."),
                         only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),

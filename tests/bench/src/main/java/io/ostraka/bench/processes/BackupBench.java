@@ -59,6 +59,19 @@ public final class BackupBench {
         }
     }
 
+    /** Compares backups to SeaweedFS on this host with backups to a directory. Takes the size in MB and the number of rounds. */
+    public static void runS3(List<String> arguments) throws IOException {
+        BackupBench bench =
+                new BackupBench(Path.of(""), arguments.isEmpty() ? 5120 : Integer.parseInt(arguments.getFirst()));
+        try (ProcessCluster cluster = new ProcessCluster(Optional.empty())) {
+            S3Bench.run(
+                    LAUNCHER,
+                    uri(bench.load(cluster)),
+                    cluster.directory(),
+                    arguments.size() < 2 ? 3 : Integer.parseInt(arguments.get(1)));
+        }
+    }
+
     private static void compare(String name, double seconds, double own) {
         System.out.printf(Locale.ROOT, "%s: %.1f s, %.1f times as long%n", name, seconds, seconds / own);
     }
@@ -196,7 +209,7 @@ public final class BackupBench {
     }
 
     /** Includes writing the result to disk, which mongodump leaves to the operating system. */
-    private static double time(Path log, List<String> command) throws IOException {
+    static double time(Path log, List<String> command) throws IOException {
         sync();
         long start = System.nanoTime();
         if (new ProcessBuilder(command)

@@ -3,52 +3,86 @@ package io.ostraka.backup.archive;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
-/** A directory with the backups of one deployment. */
+/** The backups of one deployment. */
 @NullMarked
-public record Archive(Path root) {
-    private static final String LOCK = "ostraka.backup";
+public record Archive(ObjectStore store) implements AutoCloseable {
+    /** The directory of the checkpoint files. */
+    public static final String FILES = "files";
 
-    public Path files() {
-        return root.resolve("files");
+    public Archive(Path directory) {
+        this(new DirectoryStore(directory));
     }
 
-    public Path path(StoredFile file) {
-        return files().resolve(file.storedName());
+    /** Returns the stored size of each checkpoint file by its object name. */
+    public Map<String, Long> files() throws IOException {
+        return store.sizes(FILES + "/");
+    }
+
+    /** Copies a checkpoint file, and throws {@link BackupException} if it is missing or damaged. */
+    public void copy(StoredFile file, OutputStream out) {
+        CRC32C crc = new CRC32C();
+        long size = 0;
+        byte[] buffer = new byte[StoredFile.BUFFER_BYTES];
+        try (InputStream in = store.read(file.storedName())) {
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                crc.update(buffer, 0, read);
+                size += read;
+                try {
+                    out.write(buffer, 0, read);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            if (size != file.size() || crc.getValue() != file.crc()) {
+                throw new IOException("checksum mismatch. Delete it, so that later backups do not reuse it");
+            }
+        } catch (IOException e) {
+            throw BackupException.damaged(store.locate(file.storedName()), e);
+        }
     }
 
     /** Lists the directories of all backups, finished or not, oldest first. */
-    public List<Path> backups() throws IOException {
-        return Directories.list(root, "\\d{8}");
+    public List<String> backups() throws IOException {
+        return store.directories().stream()
+                .filter(name -> name.matches("\\d{8}"))
+                .sorted()
+                .toList();
     }
 
-    public List<Path> requireBackups() throws IOException {
-        List<Path> all = backups();
+    public List<String> requireBackups() throws IOException {
+        List<String> all = backups();
         if (all.isEmpty()) {
-            throw new BackupException(root + " contains no backup");
+            throw new BackupException(this + " contains no backup");
         }
         return all;
+    }
+
+    public Manifest manifest(String backup) {
+        return Manifest.read(store, backup);
     }
 
     /** Returns the readable manifests, oldest first, and reports the others. */
     public List<Manifest> manifests(Consumer<BackupException> unreadable) throws IOException {
         List<Manifest> all = new ArrayList<>();
-        for (Path backup : backups()) {
+        for (String backup : backups()) {
             try {
-                all.add(Manifest.read(backup));
+                all.add(manifest(backup));
             } catch (BackupException e) {
                 unreadable.accept(e);
             }
@@ -56,60 +90,51 @@ public record Archive(Path root) {
         return all;
     }
 
-    /** Creates the archive if necessary, and excludes other writers until the result is closed. */
-    public FileChannel lock() throws IOException {
-        if (!Files.exists(root.resolve(LOCK))) {
-            requireEmpty(root);
-        }
-        createPrivateDirectory(root);
-        FileChannel channel = FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try {
-            if (channel.tryLock() == null) {
-                throw new OverlappingFileLockException();
-            }
-            createPrivateDirectory(files());
-            return channel;
-        } catch (OverlappingFileLockException e) {
-            channel.close();
-            throw new BackupException("Another backup is writing to " + root, e);
-        }
+    public String createBackup() throws IOException {
+        List<String> all = backups();
+        String directory = String.format(Locale.ROOT, "%08d", all.isEmpty() ? 1 : Integer.parseInt(all.getLast()) + 1);
+        store.createDirectory(FILES);
+        store.createDirectory(directory);
+        return directory;
     }
 
-    public Path createBackup() throws IOException {
-        List<Path> all = backups();
-        int last = all.isEmpty()
-                ? 0
-                : Integer.parseInt(String.valueOf(all.getLast().getFileName()));
-        Path directory = root.resolve(String.format(Locale.ROOT, "%08d", last + 1));
-        createPrivateDirectory(directory);
-        return directory;
+    /** Deletes the manifest first, so that an interruption leaves an unfinished backup, not a damaged one. */
+    public void delete(String backup) throws IOException {
+        store.delete(List.of(backup + Manifest.FILE));
+        store.deleteDirectory(backup);
     }
 
     /** Deletes unfinished backups, all but the newest {@code keep} finished ones, and the files that none needs. */
     public void prune(int keep) throws IOException {
         int kept = 0;
-        for (Path backup : backups().reversed()) {
-            if (kept < keep && Files.exists(backup.resolve(Manifest.FILE))) {
+        for (String backup : backups().reversed()) {
+            if (kept < keep && store.exists(backup + Manifest.FILE)) {
                 kept++;
             } else {
-                Files.deleteIfExists(backup.resolve(Manifest.FILE));
-                Directories.delete(backup);
+                delete(backup);
             }
         }
-        Durable.sync(root);
         List<Manifest> readable = manifests(_ -> {});
         // An unreadable manifest may need any file.
-        if (readable.size() == kept) {
-            Set<Path> needed = readable.stream()
+        if (kept > 0 && readable.size() == kept) {
+            Set<String> needed = readable.stream()
                     .flatMap(manifest -> manifest.files().stream())
-                    .map(this::path)
+                    .map(StoredFile::storedName)
                     .collect(Collectors.toSet());
-            for (Path file : Directories.list(files(), ".*")) {
-                if (!needed.contains(file)) {
-                    Files.delete(file);
-                }
-            }
+            store.delete(files().keySet().stream()
+                    .filter(name -> !needed.contains(name))
+                    .toList());
         }
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+
+    @Override
+    public String toString() {
+        return store.locate("");
     }
 
     public static void requireEmpty(Path directory) throws IOException {

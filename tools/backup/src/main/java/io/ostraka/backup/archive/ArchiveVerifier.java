@@ -1,9 +1,9 @@
 package io.ostraka.backup.archive;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,12 +25,12 @@ public final class ArchiveVerifier {
 
     /** Reports on every backup, and throws if any is unusable. */
     public void verifyAll() throws IOException {
-        List<Path> backups = archive.requireBackups();
+        List<String> backups = archive.requireBackups();
         int failed = 0;
-        for (Path backup : backups) {
+        for (String backup : backups) {
             try {
-                Manifest manifest = Manifest.read(backup);
-                verify(manifest, manifest.parts(), manifest.range().last());
+                Manifest manifest = archive.manifest(backup);
+                verify(manifest, manifest.parts(), manifest.range().last(), _ -> true);
                 reporter.result(manifest + " and is intact");
             } catch (BackupException e) {
                 failed++;
@@ -42,55 +42,44 @@ public final class ArchiveVerifier {
         }
     }
 
-    /** Checks what a restore to {@code time} needs, so that later damage does not prevent an earlier restore. */
-    public void verify(Manifest manifest, List<Manifest.Part> parts, BsonTimestamp time) {
-        verify(manifest, parts, time, _ -> true);
-    }
-
     /** Checks a backup's logs, the sizes of its files, and the contents of some. */
-    public void spotCheck(Manifest manifest, UUID seed) {
+    public void spotCheck(Manifest manifest, UUID seed) throws IOException {
         SpotCheck check = new SpotCheck(
                 manifest.files().stream().mapToLong(StoredFile::size).sum(), seed);
-        verify(
-                manifest,
-                manifest.parts(),
-                manifest.range().last(),
-                file -> check.includes(file) || archive.path(file).toFile().length() != file.size());
+        verify(manifest, manifest.parts(), manifest.range().last(), check::includes);
     }
 
-    private void verify(
-            Manifest manifest, List<Manifest.Part> parts, BsonTimestamp time, Predicate<StoredFile> chosen) {
+    /** Checks the sizes of all files, the contents of the chosen ones, and the logs up to {@code time}. */
+    public void verify(Manifest manifest, List<Manifest.Part> parts, BsonTimestamp time, Predicate<StoredFile> chosen)
+            throws IOException {
+        Map<String, Long> sizes = archive.files();
         List<StoredFile> files = parts.stream()
                 .flatMap(part -> part.checkpoint().files().stream())
-                .filter(file -> !intact.contains(file) && chosen.test(file))
+                .filter(file -> !intact.contains(file))
+                .filter(file -> chosen.test(file)
+                        || sizes.getOrDefault(file.storedName(), -1L)
+                                != archive.store().storedSize(file.size()))
                 .toList();
         reporter.begin(
-                "Verifying backup " + manifest.directory().getFileName(),
+                "Verifying backup " + manifest.directory(),
                 files.stream().mapToLong(StoredFile::size).sum()
                         + parts.stream().mapToLong(part -> part.log().bytes()).sum());
         Parallel.forEach(files, this::verifyFile);
         boolean whole = time.equals(manifest.range().last());
         Parallel.forEach(parts, part -> {
             RedoFile redo = manifest.redo(part);
-            BsonTimestamp last = redo.scan(0, part.log().bytes(), RedoFile.START, record -> {
+            BsonTimestamp last = redo.scan(part.log().bytes(), record -> {
                 reporter.advance(record.size());
                 return whole || Long.compareUnsigned(record.time(), time.getValue()) <= 0;
             });
             if (whole ? !last.equals(part.log().time()) : last.compareTo(time) < 0) {
-                throw new BackupException(redo.path() + " is damaged: it does not end at the recorded time");
+                throw new BackupException(redo + " is damaged: it does not end at the recorded time");
             }
         });
     }
 
-    private void verifyFile(StoredFile file) throws IOException {
-        Path path = archive.path(file);
-        if (!Files.exists(path)) {
-            throw new BackupException("The backup is damaged: " + path + " is missing");
-        }
-        if (Files.size(path) != file.size() || StoredFile.checksum(path) != file.crc()) {
-            throw new BackupException(
-                    path + " is damaged: checksum mismatch. Delete it, so that later backups do not reuse it");
-        }
+    private void verifyFile(StoredFile file) {
+        archive.copy(file, OutputStream.nullOutputStream());
         intact.add(file);
         reporter.advance(file.size());
     }

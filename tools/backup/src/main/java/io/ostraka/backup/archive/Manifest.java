@@ -3,8 +3,7 @@ package io.ostraka.backup.archive;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.format.DataFormat;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,12 +27,12 @@ import org.jspecify.annotations.NullMarked;
  * @param parts one for each replica set, the config servers first
  */
 @NullMarked
-public record Manifest(Path directory, UUID lease, UUID identity, List<Part> parts) {
+public record Manifest(ObjectStore store, String directory, UUID lease, UUID identity, List<Part> parts) {
     /** The shard name of a replica set that is not in a sharded cluster. */
     public static final String UNSHARDED = "";
 
-    static final String FILE = "manifest";
-    private static final String POSITIONS = "positions";
+    static final String FILE = "/manifest";
+    private static final String POSITIONS = "/positions";
     private static final int FORMAT = 1;
 
     /** One replica set's share of a backup. */
@@ -75,53 +74,61 @@ public record Manifest(Path directory, UUID lease, UUID identity, List<Part> par
     }
 
     public RedoFile redo(Part part) {
-        return RedoFile.of(directory, parts.indexOf(part));
+        return RedoFile.of(store, directory, parts.indexOf(part));
     }
 
-    /** Makes the backup restorable up to its log positions. The files that it names must be on disk. */
-    public void write() throws IOException {
+    /** Makes the backup restorable up to its log positions. */
+    public void writePositions() throws IOException {
         BsonArray logs = new BsonArray(parts.stream()
                 .map(Part::log)
                 .map(log -> new BsonDocument("start", new BsonInt64(log.start()))
                         .append("end", new BsonInt64(log.end()))
                         .append("time", log.time()))
                 .toList());
-        CheckedFile.replace(directory.resolve(POSITIONS), new BsonDocument(lease.toString(), logs).toJson());
-        if (!Files.exists(directory.resolve(FILE))) {
-            BsonArray sets = new BsonArray(parts.stream()
-                    .map(part -> new BsonDocument("shard", new BsonString(part.shard()))
-                            .append("replicaSet", new BsonString(part.replicaSet()))
-                            .append("time", part.checkpoint().time())
-                            .append(
-                                    "files",
-                                    new BsonArray(part.checkpoint().files().stream()
-                                            .map(StoredFile::toBson)
-                                            .toList())))
-                    .toList());
-            CheckedFile.replace(
-                    directory.resolve(FILE),
-                    new BsonDocument("format", new BsonInt32(FORMAT))
-                            .append("dataFormat", new BsonInt32(DataFormat.LATEST))
-                            .append("lease", new BsonString(lease.toString()))
-                            .append("identity", new BsonString(identity.toString()))
-                            .append("replicaSets", sets)
-                            .toJson());
-        }
+        replace(POSITIONS, new BsonDocument(lease.toString(), logs).toJson());
     }
 
-    public static Manifest read(Path directory) {
-        if (!Files.exists(directory.resolve(FILE))) {
-            throw new BackupException("Backup " + directory
-                    + " is unfinished: it has no manifest. It was interrupted or is still running.");
-        }
+    /** Finishes the backup. The files that it names must have been stored. */
+    public void write() throws IOException {
+        writePositions();
+        BsonArray sets = new BsonArray(parts.stream()
+                .map(part -> new BsonDocument("shard", new BsonString(part.shard()))
+                        .append("replicaSet", new BsonString(part.replicaSet()))
+                        .append("time", part.checkpoint().time())
+                        .append(
+                                "files",
+                                new BsonArray(part.checkpoint().files().stream()
+                                        .map(StoredFile::toBson)
+                                        .toList())))
+                .toList());
+        replace(
+                FILE,
+                new BsonDocument("format", new BsonInt32(FORMAT))
+                        .append("dataFormat", new BsonInt32(DataFormat.LATEST))
+                        .append("lease", new BsonString(lease.toString()))
+                        .append("identity", new BsonString(identity.toString()))
+                        .append("replicaSets", sets)
+                        .toJson());
+    }
+
+    private void replace(String file, String text) throws IOException {
+        store.writeAll(directory + file, CheckedFile.encode(text).getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Manifest read(ObjectStore store, String directory) {
         try {
-            BsonDocument stored = document(directory.resolve(FILE));
+            if (!store.exists(directory + FILE)) {
+                throw new BackupException("Backup " + directory + " is unfinished: " + store.locate(directory + FILE)
+                        + " is missing. The backup was interrupted or is still running.");
+            }
+            BsonDocument stored = document(store, directory + FILE);
             if (stored.getInt32("format").getValue() != FORMAT
                     || stored.getInt32("dataFormat").getValue() > DataFormat.LATEST) {
-                throw new BackupException("Backup " + directory + " was written by a newer release. Use that release.");
+                throw new BackupException(
+                        "Backup " + store.locate(directory) + " was written by a newer release. Use that release.");
             }
             String lease = stored.getString("lease").getValue();
-            BsonArray logs = document(directory.resolve(POSITIONS)).getArray(lease);
+            BsonArray logs = document(store, directory + POSITIONS).getArray(lease);
             List<Part> parts = new ArrayList<>();
             for (BsonValue value : stored.getArray("replicaSets")) {
                 BsonDocument set = value.asDocument();
@@ -140,22 +147,27 @@ public record Manifest(Path directory, UUID lease, UUID identity, List<Part> par
                                 log.getTimestamp("time"))));
             }
             return new Manifest(
+                    store,
                     directory,
                     UUID.fromString(lease),
                     UUID.fromString(stored.getString("identity").getValue()),
                     List.copyOf(parts));
         } catch (IOException | BSONException | JsonParseException e) {
-            throw new BackupException("Backup " + directory + " is damaged: " + e, e);
+            throw new BackupException("Backup " + store.locate(directory) + " is damaged: " + e, e);
         }
     }
 
-    private static BsonDocument document(Path file) throws IOException {
-        return BsonDocument.parse(
-                CheckedFile.read(file).orElseThrow(() -> new BackupException(file + " is damaged: checksum mismatch")));
+    private static BsonDocument document(ObjectStore store, String name) {
+        try {
+            return BsonDocument.parse(CheckedFile.decode(new String(store.readAll(name), StandardCharsets.UTF_8))
+                    .orElseThrow(() -> new IOException("checksum mismatch")));
+        } catch (IOException e) {
+            throw BackupException.damaged(store.locate(name), e);
+        }
     }
 
     @Override
     public String toString() {
-        return "Backup " + directory.getFileName() + " covers " + range();
+        return "Backup " + directory + " covers " + range();
     }
 }

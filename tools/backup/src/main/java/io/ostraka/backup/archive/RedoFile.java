@@ -1,57 +1,82 @@
 package io.ostraka.backup.archive;
 
 import io.ostraka.node.apply.RedoRecord;
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
-/** The archived redo log of one replica set. */
+/** The archived redo log of one replica set. Each of its segments is valid up to the offset of the next. */
 @NullMarked
-public record RedoFile(Path path) {
+public record RedoFile(ObjectStore store, String name) {
     /** Stands for the unknown time before a log's first record. */
     public static final BsonTimestamp START = new BsonTimestamp(0);
 
-    public static RedoFile of(Path backup, int index) {
-        return new RedoFile(backup.resolve(index + ".redo"));
+    record Segment(long offset, long storedSize) {}
+
+    public static RedoFile of(ObjectStore store, String backup, int index) {
+        return new RedoFile(store, backup + "/" + index + ".redo");
     }
 
-    /**
-     * Reads the records between two offsets until the visitor returns false. Rejects corrupt records and gaps.
-     *
-     * @param previous the time of the record that ends at {@code from}
-     * @return the time of the last record read
-     */
-    public BsonTimestamp scan(long from, long to, BsonTimestamp previous, Predicate<RedoRecord> visitor) {
-        long offset = from;
-        long time = previous.getValue();
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), 256 << 10))) {
-            in.skipNBytes(from);
-            while (offset < to) {
-                RedoRecord record = RedoRecord.read(in);
-                if (time != START.getValue() && record.previous() != time) {
-                    throw new IOException("the record does not continue the previous one");
-                }
-                time = record.time();
-                offset += record.size();
-                if (!visitor.test(record)) {
-                    break;
-                }
+    String segmentName(long offset) {
+        return offset == 0 ? name : name + "." + offset;
+    }
+
+    List<Segment> segments() throws IOException {
+        List<Segment> segments = new ArrayList<>();
+        store.list(name, (found, size) -> {
+            String suffix = found.substring(name.length());
+            if (suffix.matches("(\\.[1-9]\\d{0,17})?")) {
+                segments.add(new Segment(suffix.isEmpty() ? 0 : Long.parseLong(suffix.substring(1)), size));
             }
-            return new BsonTimestamp(time);
+        });
+        segments.sort(Comparator.comparingLong(Segment::offset));
+        return segments;
+    }
+
+    /** Reads the records of the first {@code length} bytes until the visitor returns false, and returns the last one's time. */
+    public BsonTimestamp scan(long length, Predicate<RedoRecord> visitor) {
+        try (SegmentReader in = new SegmentReader(this, length)) {
+            try {
+                return scan(in, length, START, record -> {
+                    in.markIntact();
+                    return visitor.test(record);
+                });
+            } catch (IOException e) {
+                throw BackupException.damaged(in.suspects(), e);
+            }
         } catch (IOException e) {
-            String reason = switch (e) {
-                case EOFException _ -> "it is truncated";
-                case NoSuchFileException _ -> "it is missing";
-                default -> e.getMessage();
-            };
-            throw new BackupException(path + " is damaged at offset " + offset + ": " + reason, e);
+            throw BackupException.damaged(toString(), e);
         }
+    }
+
+    /** Reads records that follow the time {@code previous}. Rejects corrupt records and gaps. */
+    public static BsonTimestamp scan(
+            InputStream source, long length, BsonTimestamp previous, Predicate<RedoRecord> visitor) throws IOException {
+        DataInputStream in = new DataInputStream(source);
+        long time = previous.getValue();
+        long offset = 0;
+        while (offset < length) {
+            RedoRecord record = RedoRecord.read(in);
+            if (time != START.getValue() && record.previous() != time) {
+                throw new IOException("a record does not continue the previous one");
+            }
+            time = record.time();
+            offset += record.size();
+            if (!visitor.test(record)) {
+                break;
+            }
+        }
+        return new BsonTimestamp(time);
+    }
+
+    @Override
+    public String toString() {
+        return store.locate(name);
     }
 }

@@ -14,18 +14,18 @@ import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.StoredFile;
 import io.ostraka.backup.archive.TimeRange;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Ids;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +54,7 @@ public final class BackupJob {
             Duration leaseDuration) {}
 
     private final Deployment deployment;
+    private final CheckpointSources sources;
     private final Archive archive;
     private final Settings settings;
     private final CompletableFuture<?> stop;
@@ -62,9 +63,16 @@ public final class BackupJob {
     /** The finished backup whose logs are being extended. */
     private @Nullable RunningBackup followed;
 
+    /** Without {@code direct}, which connects to one member by its address, the job reads only from primaries. */
     public BackupJob(
-            MongoClient client, Archive archive, Settings settings, CompletableFuture<?> stop, Reporter reporter) {
+            MongoClient client,
+            Optional<Function<String, MongoClient>> direct,
+            Archive archive,
+            Settings settings,
+            CompletableFuture<?> stop,
+            Reporter reporter) {
         deployment = new Deployment(client, settings, stop, reporter);
+        sources = new CheckpointSources(deployment, client, direct);
         this.archive = archive;
         this.settings = settings;
         this.stop = stop;
@@ -92,7 +100,8 @@ public final class BackupJob {
     public void run() throws IOException {
         // A wrong address or role must fail before the archive is created.
         var _ = deployment.shards();
-        try (var _ = archive.lock()) {
+        try (var _ = archive.store().lock()) {
+            archive.store().checkKey();
             if (settings.follow()) {
                 follow();
             } else {
@@ -160,10 +169,10 @@ public final class BackupJob {
         if (backup != null) {
             try {
                 backup.poll();
-                backup.manifest().write();
+                backup.manifest().writePositions();
             } catch (DiscontinuityException e) {
                 reporter.warn(e.getMessage() + ". Times from "
-                        + TimeRange.describe(Manifest.read(backup.manifest().directory())
+                        + TimeRange.describe(archive.manifest(backup.manifest().directory())
                                 .range()
                                 .last()) + " until the next backup cannot be restored.");
                 backup.release();
@@ -196,15 +205,14 @@ public final class BackupJob {
 
     private RunningBackup takeOnce() throws IOException {
         UUID lease = Ids.system().uuid();
-        CheckpointCopier copier = new CheckpointCopier(deployment, archive, reporter, lease, settings.networkOnly());
-        Path directory = archive.createBackup();
-        RunningBackup backup = new RunningBackup(deployment, directory, lease);
+        CheckpointCopier copier = new CheckpointCopier(sources, archive, reporter, lease, settings.networkOnly());
+        String directory = archive.createBackup();
+        RunningBackup backup = new RunningBackup(deployment, archive.store(), directory, lease);
         try {
             UUID identity = backup.open();
             if (archive.manifests(_ -> {}).stream()
                     .anyMatch(other -> !other.identity().equals(identity))) {
-                throw new BackupException(
-                        archive.root() + " holds backups of another deployment. Choose another directory.");
+                throw new BackupException(archive + " holds backups of another deployment. Choose another location.");
             }
             copyWhilePolling(backup, copier);
             Manifest manifest;
@@ -221,7 +229,11 @@ public final class BackupJob {
             return backup;
         } catch (IOException | RuntimeException e) {
             backup.release();
-            Directories.delete(directory);
+            try {
+                archive.delete(directory);
+            } catch (IOException | RuntimeException cleanup) {
+                e.addSuppressed(cleanup);
+            }
             throw e;
         }
     }

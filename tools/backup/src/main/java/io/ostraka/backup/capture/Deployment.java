@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.bson.BsonBinary;
@@ -124,9 +125,8 @@ final class Deployment {
         }
     }
 
-    /** Runs a read command and returns its checked bytes. */
-    byte[] read(String shard, BsonDocument command) {
-        BsonDocument reply = run(shard, command);
+    /** Returns the bytes in the reply to a read command. */
+    static byte[] checkedData(BsonDocument reply) {
         byte[] data = reply.getBinary("data").getData();
         CRC32C crc = new CRC32C();
         crc.update(data);
@@ -137,22 +137,27 @@ final class Deployment {
     }
 
     BsonDocument run(String shard, BsonDocument command) {
-        Deadline deadline = Deadline.in(Clock.SYSTEM, settings.leaseDuration().toMillis());
+        return run(admin, addressed(shard, command), settings.leaseDuration(), Deployment::isTransient);
+    }
+
+    BsonDocument run(
+            MongoDatabase server, BsonDocument command, Duration timeout, Predicate<MongoException> retryable) {
+        Deadline deadline = Deadline.in(Clock.SYSTEM, timeout.toMillis());
         for (boolean first = true; ; first = false) {
             try {
-                return admin.runCommand(addressed(shard, command), BsonDocument.class);
+                return server.runCommand(command, BsonDocument.class);
             } catch (MongoException e) {
-                if (is(e, ErrorCode.CURSOR_NOT_FOUND) || is(e, ErrorCode.SHARD_NOT_FOUND)) {
+                if (!retryable.test(e) && (is(e, ErrorCode.CURSOR_NOT_FOUND) || is(e, ErrorCode.SHARD_NOT_FOUND))) {
                     throw new DiscontinuityException(BackupJob.describe(e), e);
                 }
                 if (!reached
-                        || !isTransient(e)
+                        || !retryable.test(e)
                         || deadline.hasPassed()
                         || Thread.currentThread().isInterrupted()
                         || await(stop, RETRY_INTERVAL)) {
                     throw e;
                 }
-                if (first) {
+                if (first && isTransient(e)) {
                     reporter.warn("Retrying: " + BackupJob.describe(e));
                 }
             }

@@ -1,15 +1,19 @@
 package io.ostraka.backup.capture;
 
-import io.ostraka.backup.archive.BackupException;
+import io.ostraka.backup.archive.BulkInputStream;
 import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.RedoFile;
+import io.ostraka.backup.archive.RedoWriter;
 import io.ostraka.command.spec.BackupSpecs;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.util.UUID;
 import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Appends one replica set's redo log to its file. One thread at a time. */
 @NullMarked
@@ -20,6 +24,7 @@ final class LogArchiver {
     private final String replicaSet;
     private final RedoFile file;
     private Manifest.Log log;
+    private @Nullable RedoWriter writer;
 
     LogArchiver(Deployment deployment, UUID lease, String shard, String replicaSet, RedoFile file, Manifest.Log log) {
         this.deployment = deployment;
@@ -51,28 +56,54 @@ final class LogArchiver {
                 .run(shard, deployment.leaseCommand(lease).append("from", new BsonInt64(log.end())))
                 .getNumber("end")
                 .longValue();
-        try (RandomAccessFile out = new RandomAccessFile(file.path().toFile(), "rw")) {
-            if (end <= log.end() || out.length() < log.bytes()) {
-                throw new DiscontinuityException("The redo log of " + replicaSet + " does not continue " + file.path());
-            }
-            out.setLength(log.bytes());
-            out.seek(log.bytes());
-            long offset = log.end();
-            while (offset < end) {
-                byte[] data = deployment.read(
+        String gap = "The redo log of " + replicaSet + " does not continue " + file;
+        if (end <= log.end()) {
+            throw new DiscontinuityException(gap);
+        }
+        if (writer == null) {
+            writer = RedoWriter.open(file, log.bytes());
+        }
+        BsonTimestamp time;
+        try {
+            time = RedoFile.scan(new Download(writer, end), end - log.end(), log.time(), _ -> true);
+        } catch (IOException e) {
+            throw new DiscontinuityException(gap + ": " + e.getMessage(), e);
+        }
+        writer.sync();
+        log = new Manifest.Log(log.start(), end, time);
+    }
+
+    /** The new part of the log, which is archived as it is read. */
+    private final class Download extends BulkInputStream {
+        private final RedoWriter out;
+        private final long end;
+        private long position = log.end();
+        private ByteArrayInputStream received = new ByteArrayInputStream(new byte[0]);
+
+        Download(RedoWriter out, long end) {
+            this.out = out;
+            this.end = end;
+        }
+
+        @Override
+        protected int readSome(byte[] into, int offset, int length) throws IOException {
+            if (received.available() == 0 && position < end) {
+                byte[] data = Deployment.checkedData(deployment.run(
                         shard,
                         Deployment.command(BackupSpecs.READ_LOG, lease)
-                                .append("offset", new BsonInt64(offset))
-                                .append("end", new BsonInt64(end)));
-                out.write(data);
-                offset += data.length;
+                                .append("offset", new BsonInt64(position))
+                                .append("end", new BsonInt64(end))));
+                try {
+                    out.append(data);
+                } catch (EOFException truncated) {
+                    throw truncated;
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e); // A full disk is not a gap: the next run can continue.
+                }
+                position += data.length;
+                received = new ByteArrayInputStream(data);
             }
-            out.getFD().sync();
-        }
-        try {
-            log = new Manifest.Log(log.start(), end, file.scan(log.bytes(), end - log.start(), log.time(), _ -> true));
-        } catch (BackupException e) {
-            throw new DiscontinuityException(String.valueOf(e.getMessage()), e);
+            return received.read(into, offset, length);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.ostraka.backup.capture;
 
 import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.ObjectStore;
 import io.ostraka.backup.archive.Parallel;
 import io.ostraka.backup.archive.RedoFile;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,20 +20,22 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class RunningBackup {
     private final Deployment deployment;
-    private final Path directory;
+    private final ObjectStore store;
+    private final String directory;
     private final UUID lease;
     private final List<LogArchiver> logs = new ArrayList<>();
     private final Map<String, Manifest.Checkpoint> checkpoints = new ConcurrentHashMap<>();
     private @Nullable UUID identity;
 
-    RunningBackup(Deployment deployment, Path directory, UUID lease) {
+    RunningBackup(Deployment deployment, ObjectStore store, String directory, UUID lease) {
+        this.store = store;
         this.deployment = deployment;
         this.directory = directory;
         this.lease = lease;
     }
 
     static RunningBackup resume(Deployment deployment, Manifest manifest) {
-        RunningBackup backup = new RunningBackup(deployment, manifest.directory(), manifest.lease());
+        RunningBackup backup = new RunningBackup(deployment, manifest.store(), manifest.directory(), manifest.lease());
         backup.identity = manifest.identity();
         for (Manifest.Part part : manifest.parts()) {
             backup.logs.add(new LogArchiver(
@@ -55,7 +57,7 @@ final class RunningBackup {
                     lease,
                     shard,
                     replicaSet,
-                    RedoFile.of(directory, logs.size()),
+                    RedoFile.of(store, directory, logs.size()),
                     new Manifest.Log(start, start, RedoFile.START)));
             Manifest.checkFileName(replicaSet);
             if (identity == null) {
@@ -86,6 +88,7 @@ final class RunningBackup {
     /** Describes what has been archived. The checkpoints must have been copied. */
     Manifest manifest() {
         return new Manifest(
+                store,
                 directory,
                 lease,
                 Objects.requireNonNull(identity),

@@ -1,7 +1,9 @@
 package io.ostraka.backup.cli;
 
+import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.connection.ServerDescription;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.ArchiveVerifier;
@@ -10,7 +12,6 @@ import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.capture.BackupJob;
 import io.ostraka.backup.ddl.DdlHistory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Option;
             "       ostraka backup --verify DIR",
             "       ostraka backup --list-ddl DIR"
         },
-        description = "%nTakes an online, incremental backup of a cluster or replica set at one cluster time.%n")
+        description = "%nTakes an online, incremental backup of a cluster or replica set at one cluster time.%n"
+                + "DIR is a directory or s3://BUCKET/PREFIX.%n")
 @NullMarked
 final class BackupCommand implements ToolCommand {
     @Mixin
@@ -44,7 +46,10 @@ final class BackupCommand implements ToolCommand {
             names = "--to",
             paramLabel = "DIR",
             description = "The backup directory. Files that it has are not copied again.")
-    private @Nullable Path to;
+    private @Nullable String to;
+
+    @Mixin
+    private StorageOptions storage = new StorageOptions();
 
     @Option(names = "--follow", description = "Archive all later writes until stopped, for restores to any time.")
     private boolean follow;
@@ -74,13 +79,13 @@ final class BackupCommand implements ToolCommand {
             names = "--verify",
             paramLabel = "DIR",
             description = "Check every backup in a directory and list the times it covers.")
-    private @Nullable Path verify;
+    private @Nullable String verify;
 
     @Option(
             names = "--list-ddl",
             paramLabel = "DIR",
             description = "List the archived DDL operations, with their times for 'ostraka restore --before'.")
-    private @Nullable Path listDdl;
+    private @Nullable String listDdl;
 
     @Override
     public Optional<String> problem() {
@@ -93,8 +98,9 @@ final class BackupCommand implements ToolCommand {
                             && !follow
                             && !networkOnly
                             && numbers.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of((verify != null ? "--verify" : "--list-ddl") + " takes no other option");
+                    ? storage.problem(location())
+                    : Optional.of((verify != null ? "--verify" : "--list-ddl")
+                            + " takes no other option than --endpoint and --encryptionKeyFile");
         }
         if (numbers.stream().anyMatch(number -> number < 1)) {
             return Optional.of("--interval, --keep and --max-lag must be at least 1");
@@ -102,29 +108,49 @@ final class BackupCommand implements ToolCommand {
         if (interval != null && !follow) {
             return Optional.of("--interval needs --follow");
         }
-        return to == null ? Optional.of("--to is required") : connection.problem();
+        return to == null
+                ? Optional.of("--to is required")
+                : connection.problem().or(() -> storage.problem(location()));
+    }
+
+    private String location() {
+        return Objects.requireNonNull(verify != null ? verify : listDdl != null ? listDdl : to);
     }
 
     @Override
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
-        if (verify != null) {
-            new ArchiveVerifier(new Archive(verify), reporter).verifyAll();
-            return;
+        Duration outageTimeout = follow ? Duration.ofHours(1) : StorageOptions.OUTAGE_TIMEOUT;
+        try (Archive archive = storage.open(location(), outageTimeout, reporter)) {
+            if (verify != null) {
+                new ArchiveVerifier(archive, reporter).verifyAll();
+            } else if (listDdl != null) {
+                DdlHistory.list(archive, reporter);
+            } else {
+                backUp(archive, outageTimeout, reporter, stop);
+            }
         }
-        if (listDdl != null) {
-            DdlHistory.list(new Archive(listDdl), reporter);
-            return;
-        }
+    }
+
+    private void backUp(Archive archive, Duration outageTimeout, Reporter reporter, CompletableFuture<?> stop)
+            throws IOException {
         BackupJob.Settings settings = new BackupJob.Settings(
                 follow,
                 interval == null ? Duration.ofDays(1) : Duration.ofSeconds(interval),
                 keep == null ? Integer.MAX_VALUE : keep,
                 (maxLag == null ? 4096L : maxLag.longValue()) << 20,
                 networkOnly,
-                follow ? Duration.ofHours(1) : Duration.ofMinutes(5));
-        try (MongoClient client = connection.connect()) {
+                outageTimeout);
+        MongoClientSettings clientSettings = connection.settings();
+        try (MongoClient client = MongoClients.create(clientSettings)) {
             try {
-                new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
+                new BackupJob(
+                                client,
+                                ConnectionOptions.secondaryConnector(clientSettings),
+                                archive,
+                                settings,
+                                stop,
+                                reporter)
+                        .run();
             } catch (MongoTimeoutException e) {
                 List<ServerDescription> servers = client.getClusterDescription().getServerDescriptions();
                 if (servers.isEmpty() || servers.stream().anyMatch(ServerDescription::isOk)) {

@@ -2,8 +2,12 @@ package io.ostraka.backup.cli;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
+import com.mongodb.ReadPreference;
+import com.mongodb.ServerAddress;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.connection.ClusterConnectionMode;
+import com.mongodb.connection.ClusterSettings;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.wire.tls.ClientTls;
 import java.io.IOException;
@@ -11,9 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +63,27 @@ final class ConnectionOptions {
         return (uri == null) == (uriFile == null) ? Optional.of("give either --uri or --uri-file") : Optional.empty();
     }
 
-    MongoClient connect() throws IOException {
+    /** Returns a function that connects to one member, unless the URI asks for primaries. */
+    static Optional<Function<String, MongoClient>> secondaryConnector(MongoClientSettings settings) {
+        if (settings.getReadPreference().equals(ReadPreference.primary())) {
+            return Optional.empty();
+        }
+        return Optional.of(host -> {
+            ClusterSettings member = ClusterSettings.builder()
+                    .hosts(List.of(new ServerAddress(host)))
+                    .mode(ClusterConnectionMode.SINGLE)
+                    .serverSelectionTimeout(10, TimeUnit.SECONDS)
+                    .build();
+            return MongoClients.create(MongoClientSettings.builder(settings)
+                    .applyToClusterSettings(cluster -> cluster.applySettings(member))
+                    .build());
+        });
+    }
+
+    MongoClientSettings settings() throws IOException {
         MongoClientSettings.Builder settings = MongoClientSettings.builder()
                 .applicationName("ostraka backup")
+                .readPreference(ReadPreference.secondaryPreferred())
                 .applyToClusterSettings(cluster -> cluster.serverSelectionTimeout(10, TimeUnit.SECONDS))
                 .applyToSocketSettings(socket -> socket.readTimeout(2, TimeUnit.MINUTES))
                 .applyConnectionString(parse(
@@ -76,15 +100,17 @@ final class ConnectionOptions {
                 throw new BackupException("Cannot load the TLS certificates: " + e.getMessage(), e);
             }
         }
-        return MongoClients.create(settings.build());
+        return settings.build();
     }
 
     private static ConnectionString parse(String text) {
         if (text.matches("(?i).*[?&]tls(CA|CertificateKey)File.*")) {
             throw new BackupException("Give the TLS files as --tlsCAFile and --tlsCertificateKeyFile, not in the URI");
         }
-        if (text.matches("(?i).*[?&]readPreference=(?!primary(&|$)).*")) {
-            throw new BackupException("A backup reads from the primaries. Remove readPreference from the URI.");
+        if (text.matches(
+                "(?i).*[?&](readPreference=(?!(primary|secondaryPreferred)(&|$))|readPreferenceTags|maxStaleness).*")) {
+            throw new BackupException(
+                    "A backup supports only readPreference=secondaryPreferred or primary, without tags or maxStalenessSeconds.");
         }
         try {
             return new ConnectionString(text);

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ostraka restore}. */
@@ -29,8 +30,15 @@ import picocli.CommandLine.Option;
         description = "%nBuilds new data directories from a backup, and prints the commands that start them.%n")
 @NullMarked
 final class RestoreCommand implements ToolCommand {
-    @Option(names = "--from", paramLabel = "DIR", required = true, description = "The backup directory.")
-    private @Nullable Path from;
+    @Option(
+            names = "--from",
+            paramLabel = "DIR",
+            required = true,
+            description = "The backup directory, or s3://BUCKET/PREFIX.")
+    private @Nullable String from;
+
+    @Mixin
+    private StorageOptions storage = new StorageOptions();
 
     @Option(names = "--to", paramLabel = "DIR", description = "An empty or new directory (default: ${DEFAULT-VALUE}).")
     private Path to = Path.of("restored");
@@ -65,13 +73,14 @@ final class RestoreCommand implements ToolCommand {
         TimeRange given = before != null ? before : time;
         return !only.isEmpty() && (given == null || !given.first().equals(given.last()) || hosts.isEmpty())
                 ? Optional.of("--only needs the same --host options and --time SECONDS:INCREMENT on every host")
-                : Optional.empty();
+                : storage.problem(Objects.requireNonNull(from));
     }
 
     @Override
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
-        Archive archive = new Archive(Objects.requireNonNull(from));
-        new RestoreJob(archive, point(archive, reporter), hosts, only, reporter).run(to);
+        try (Archive archive = storage.open(Objects.requireNonNull(from), StorageOptions.OUTAGE_TIMEOUT, reporter)) {
+            new RestoreJob(archive, point(archive, reporter), hosts, only, reporter).run(to);
+        }
     }
 
     private RestorePoint point(Archive archive, Reporter reporter) throws IOException {

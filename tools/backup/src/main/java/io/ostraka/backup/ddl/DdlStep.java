@@ -1,7 +1,6 @@
 package io.ostraka.backup.ddl;
 
 import io.ostraka.backup.archive.Manifest;
-import io.ostraka.backup.archive.RedoFile;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
@@ -46,7 +45,7 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
     /** Reads the steps in one replica set's log. */
     static void scan(Manifest manifest, Manifest.Part part, Consumer<DdlStep> steps) {
         boolean config = part.shard().equals(ShardId.CONFIG.name());
-        var _ = manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
+        var _ = manifest.redo(part).scan(part.log().bytes(), record -> {
             record.applied()
                     .forEach(each ->
                             read(new BsonTimestamp(each.time()), each.proposal().changes(), config, steps));

@@ -5,7 +5,6 @@ import io.ostraka.backup.archive.ArchiveVerifier;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.Parallel;
-import io.ostraka.backup.archive.RedoFile;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.StoredFile;
 import io.ostraka.backup.archive.TimeRange;
@@ -29,6 +28,7 @@ import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.directory.Stamp;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -95,12 +95,12 @@ public final class RestoreJob {
                     target + " holds a restore that was interrupted or is still running. Empty it, or choose another.");
         }
         Archive.requireEmpty(target);
-        if (target.toAbsolutePath()
-                .normalize()
-                .startsWith(archive.root().toAbsolutePath().normalize())) {
+        if (archive.store().contains(target)) {
             throw new BackupException("--to must be outside the backup directory");
         }
-        new ArchiveVerifier(archive, reporter).verify(manifest, parts, time);
+        // The copy checks each file too, so none needs to be downloaded or decrypted twice.
+        boolean plain = archive.store().plainDirectory().isPresent();
+        new ArchiveVerifier(archive, reporter).verify(manifest, parts, time, _ -> plain);
         Archive.createPrivateDirectory(target);
         Path staging = Files.createDirectory(target.resolve(UNFINISHED));
         Deque<Path> placeholders = new ArrayDeque<>();
@@ -181,9 +181,10 @@ public final class RestoreJob {
         try (DataFolder folder = lock(part, staging)) {
             Path store = Files.createDirectory(folder.path().resolve("db"));
             Parallel.forEach(part.checkpoint().files(), file -> {
-                Path copy = Files.copy(archive.path(file), store.resolve(file.name()));
-                // The archive may be read-only, and a copy inherits its permissions.
-                var _ = copy.toFile().setWritable(true);
+                Path copy = store.resolve(file.name());
+                try (OutputStream out = Files.newOutputStream(copy)) {
+                    archive.copy(file, out);
+                }
                 Durable.sync(copy);
                 reporter.advance(file.size());
             });
@@ -192,7 +193,7 @@ public final class RestoreJob {
     }
 
     private void replay(Manifest.Part part, OfflineMember member) {
-        var _ = manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
+        var _ = manifest.redo(part).scan(part.log().bytes(), record -> {
             record.upTo(time.getValue()).ifPresent(member::replay);
             if (Long.compareUnsigned(record.time(), time.getValue()) > 0) {
                 return false;

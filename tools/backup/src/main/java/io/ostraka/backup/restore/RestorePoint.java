@@ -5,7 +5,6 @@ import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.TimeRange;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 public record RestorePoint(Manifest manifest, BsonTimestamp time) {
     /** Chooses the newest backup that covers a time. Without a time, it never falls back to an older backup. */
     public static RestorePoint select(Archive archive, Optional<TimeRange> wanted) throws IOException {
-        Path newest = archive.requireBackups().getLast();
+        String newest = archive.requireBackups().getLast();
         List<String> notes = new ArrayList<>();
         for (Manifest manifest : archive.manifests(error -> notes.add(String.valueOf(error.getMessage())))
                 .reversed()) {

@@ -41,7 +41,7 @@ public final class BackupCommands {
 
     private record CheckpointRequest(UUID lease, boolean release) {}
 
-    private record FileRequest(UUID lease, UUID file, long offset) {}
+    private record FileRequest(UUID lease, UUID file, long offset, boolean verify) {}
 
     private record LogRequest(UUID lease, long offset, long end) {}
 
@@ -74,9 +74,16 @@ public final class BackupCommands {
                         .handle((request, _) -> checkpoint(request)),
                 BackupSpecs.READ_FILE
                         .withParser(fields -> new FileRequest(
-                                uuid(fields.own()), uuid(fields.requiredValue("file")), count(fields, "offset")))
-                        .handleRaw((request, _) -> data(allocator ->
-                                checkpoints.read(request.lease(), request.file(), request.offset(), allocator))),
+                                uuid(fields.own()),
+                                uuid(fields.requiredValue("file")),
+                                count(fields, "offset"),
+                                fields.bool("verify", false)))
+                        .handleRaw((request, _) -> request.verify()
+                                ? new RawBuilder()
+                                        .put("crc", checkpoints.verify(request.lease(), request.file()))
+                                        .build()
+                                : data(allocator -> checkpoints.read(
+                                        request.lease(), request.file(), request.offset(), allocator))),
                 BackupSpecs.READ_LOG
                         .withParser(fields ->
                                 new LogRequest(uuid(fields.own()), count(fields, "offset"), count(fields, "end")))
