@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.key.RecordId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,6 +25,8 @@ public final class Batch implements AutoCloseable {
     private static final int MIN_RUN_KEYS = 16;
 
     private static final byte[] NOTHING = new byte[0];
+    /** Identifies the deletion of a value that a block now holds. */
+    private static final byte[] SEALED = new byte[0];
 
     enum Kind {
         PUT,
@@ -119,6 +122,20 @@ public final class Batch implements AutoCloseable {
         add(family, new Write(Kind.DELETE, key, NOTHING, 0, 0));
     }
 
+    /** Deletes a record or index entry. If a block may hold it, a marker hides it until the next {@link Seal}. */
+    public void delete(ReadView snapshot, Family family, byte[] key) {
+        if (snapshot.sealedIdents().covers(family, key) && RecordId.lengthAtEnd(key) > RecordId.NUMBER_SIZE) {
+            put(family, key, SealedIdents.deletionMarker());
+        } else {
+            delete(family, key);
+        }
+    }
+
+    /** Deletes a loose row without changing the key's value. */
+    void deleteSealed(Family family, byte[] key) {
+        add(family, new Write(Kind.DELETE, key, SEALED, 0, 0));
+    }
+
     /**
      * Deletes ascending record keys that have no other key between them. Unlike {@link #deleteRange}, it keeps the collection's other records cached.
      */
@@ -138,6 +155,7 @@ public final class Batch implements AutoCloseable {
     }
 
     /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
+    @SuppressWarnings("ReferenceEquality") // Two constant arrays mark special writes.
     public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
         if (family == Family.RECORDS && !tables.isEmpty()) {
             unpack(table -> table.contains(key));
@@ -146,10 +164,10 @@ public final class Batch implements AutoCloseable {
             writes(family).forEach(write -> index(family, write));
         }
         Write write = Objects.requireNonNull(latest.get(family)).get(new StoredKey(key));
-        if (write == null) {
+        if (write == null || write.value() == SEALED) {
             return snapshot.get(family, key);
         }
-        return write.kind() == Kind.PUT
+        return write.kind() == Kind.PUT && write.value() != SealedIdents.deletionMarker()
                 ? Arrays.copyOfRange(write.value(), write.offset(), write.offset() + write.size())
                 : null;
     }

@@ -106,6 +106,7 @@ public record IndexStore(int ident, Family family) {
     /** Deletes all of it: for idents that no view can see any more. */
     public void deleteAll(Batch batch) {
         batch.deleteRange(Family.INDEX, start(), end());
+        batch.delete(Family.META, SealedIdents.key(ident));
     }
 
     /** Returns a pooled iterator for {@link Rows#seekRange}. */

@@ -77,7 +77,7 @@ public final class ReadView implements AutoCloseable {
                     ? layer.get(family, key, () -> get(family, key, depth - 1))
                     : get(family, key, depth - 1);
         }
-        if (!RecordCache.covers(family, key)) {
+        if (!RecordCache.covers(family, key) || sealedIdents().covers(family, key)) {
             return stored(family, key);
         }
         base.check();
@@ -94,14 +94,27 @@ public final class ReadView implements AutoCloseable {
     /** Returns the record with a number if it is cached, or null. */
     public byte[] cachedRecord(int ident, long number) {
         base.check();
-        byte[] value = isLayered(ident) ? null : cache().get(ident, number, sequence);
+        byte[] value = isLayered(ident) || isSealed(ident) ? null : cache().get(ident, number, sequence);
         return RecordRing.isAbsent(value) ? null : value;
     }
 
-    /** Returns a block's version, or empty if the block may differ from the newest snapshot's. */
-    public Optional<BlockVersion> blockVersion(int ident, long block) {
-        return Optional.of(cache().blockVersion(ident, block))
-                .filter(version -> !isLayered(ident) && version.sequence() <= sequence);
+    /** Whether a collection or index may have blocks, which the record cache does not cover. */
+    public boolean isSealed(int ident) {
+        return sealedIdents().contains(ident);
+    }
+
+    SealedIdents sealedIdents() {
+        return handles.sealed();
+    }
+
+    /** Returns an ident's rows as RocksDB holds them, with deletion markers and without decoding blocks. */
+    Rows physicalRows(Family family, int ident) {
+        return base.walk(family, Keys.ofInt(ident), Keys.ofInt(ident + 1), false);
+    }
+
+    /** Like {@link #physicalRows}, for {@link Rows#seekRange}. */
+    Rows physicalRanges(Family family, int ident) {
+        return base.again(new IdleWalks.Place(family, ident));
     }
 
     RecordCache cache() {
@@ -123,8 +136,8 @@ public final class ReadView implements AutoCloseable {
         return !layers.isEmpty() && layers.stream().anyMatch(layer -> layer.covers(Family.RECORDS, Keys.ofInt(ident)));
     }
 
-    private Rows layered(Rows stored, Family family, byte[] from, byte[] to) {
-        Rows rows = stored;
+    private Rows layered(Rows stored, Family family, byte[] from, byte[] to, boolean sequential) {
+        Rows rows = sealedIdents().covers(family, from) ? new SealedRows(this, stored, from, to, !sequential) : stored;
         for (Layer layer : layers) {
             if (layer.covers(family, from)) {
                 rows = new MergedRows(rows, layer, family, from, to);
@@ -139,7 +152,16 @@ public final class ReadView implements AutoCloseable {
 
     /** The value in the database, whatever is laid over it, or null. */
     public byte[] stored(Family family, byte[] key) {
-        return values().read(buffer -> base.read(family, key, buffer));
+        byte[] loose = values().read(buffer -> base.read(family, key, buffer));
+        if (!sealedIdents().covers(family, key)) {
+            return loose;
+        }
+        if (loose != null) {
+            return SealedIdents.isDeletionMarker(loose) ? null : loose;
+        }
+        try (StoredBlocks blocks = new StoredBlocks(this, Keys.getInt(key, 0), true)) {
+            return blocks.get(key);
+        }
     }
 
     StorageFailure scanFailed(RocksDBException cause) {
@@ -184,12 +206,12 @@ public final class ReadView implements AutoCloseable {
 
     /** The rows of a range of keys, before the first; {@code to} is not in it. Closed by this view at the latest. */
     public Rows rows(Family family, byte[] from, byte[] to) {
-        return layered(base.walk(family, from, to, false), family, from, to);
+        return layered(base.walk(family, from, to, false), family, from, to, false);
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
     public Rows sequentialRows(Family family, byte[] from, byte[] to) {
-        return layered(base.walk(family, from, to, true), family, from, to);
+        return layered(base.walk(family, from, to, true), family, from, to, true);
     }
 
     private synchronized SnapshotRows walk(Family family, byte[] from, byte[] to, boolean sequential) {
@@ -204,8 +226,7 @@ public final class ReadView implements AutoCloseable {
      * The rows whose keys begin with a number, to {@link Rows#seekRange} some of them: what others have looked with is used again.
      */
     Rows near(Family family, int number) {
-        return layered(
-                base.again(new IdleWalks.Place(family, number)), family, Keys.ofInt(number), Keys.ofInt(number + 1));
+        return layered(physicalRanges(family, number), family, Keys.ofInt(number), Keys.ofInt(number + 1), false);
     }
 
     private synchronized SnapshotRows again(IdleWalks.Place place) {

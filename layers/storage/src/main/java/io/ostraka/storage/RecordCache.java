@@ -20,7 +20,6 @@ final class RecordCache {
 
     private static final int STRIPES = 4_096;
     private static final int STRIPE_RECORDS = 64;
-    private static final int BLOCK_STRIPES = 16_384;
 
     private final RecordRing[] rings;
     private final long store;
@@ -29,9 +28,6 @@ final class RecordCache {
     private final AtomicLongArray lastWrites = new AtomicLongArray(STRIPES);
     /** By hash of the collection: entries before this sequence number may be covered by a range deletion. */
     private final AtomicLongArray lastDrops = new AtomicLongArray(STRIPES);
-
-    /** By hash of the block: the sequence number from which no record of such a block has changed. */
-    private final AtomicLongArray lastBlockWrites = new AtomicLongArray(BLOCK_STRIPES);
 
     /** The number of rings must be a power of two. */
     RecordCache(RecordRing[] rings, int store, long capacity) {
@@ -78,14 +74,8 @@ final class RecordCache {
         return Math.max(lastWrites.get(stripe(ident, number)), lastDrops.get(ident % STRIPES));
     }
 
-    /** Returns the version of a block in the newest snapshot. */
-    BlockVersion blockVersion(int ident, long block) {
-        return new BlockVersion(
-                store, Math.max(lastBlockWrites.get(blockStripe(ident, block)), lastDrops.get(ident % STRIPES)));
-    }
-
     /** Applies a batch that is about to be written at {@code sequence}. One thread at a time. */
-    void beforeWrite(Batch batch, long sequence) {
+    void beforeWrite(Batch batch, long sequence, SealedIdents uncached) {
         for (Batch.Write write : batch.writes(Family.RECORDS)) {
             if (write.kind() == Batch.Kind.DELETE_RANGE) {
                 long first = identOf(write.key());
@@ -95,11 +85,10 @@ final class RecordCache {
                 LongStream.rangeClosed(first, last)
                         .limit(STRIPES)
                         .forEach(ident -> lastDrops.accumulateAndGet((int) (ident % STRIPES), sequence + 1, Math::max));
-            } else if (covers(Family.RECORDS, write.key())) {
+            } else if (covers(Family.RECORDS, write.key()) && !uncached.covers(Family.RECORDS, write.key())) {
                 int ident = Keys.getInt(write.key(), 0);
                 long number = RecordId.numberAtEnd(write.key());
                 lastWrites.set(stripe(ident, number), sequence);
-                lastBlockWrites.set(blockStripe(ident, number / BlockVersion.RECORDS), sequence);
                 ring(number)
                         .put(
                                 store | ident,
@@ -116,7 +105,6 @@ final class RecordCache {
     void evict(int ident, RecordNumbers numbers, long sequence) {
         for (long number = numbers.first(); number <= numbers.last(); number += numbers.stride()) {
             lastWrites.set(stripe(ident, number), sequence);
-            lastBlockWrites.set(blockStripe(ident, number / BlockVersion.RECORDS), sequence);
             ring(number).put(store | ident, inRing(number), sequence, RecordRing.ABSENT, 0, Integer.MAX_VALUE);
         }
     }
@@ -142,9 +130,5 @@ final class RecordCache {
 
     private static int stripe(int ident, long number) {
         return (int) ((ident * 1_531L + number / STRIPE_RECORDS) % STRIPES);
-    }
-
-    private static int blockStripe(int ident, long block) {
-        return (int) ((ident * 6_257L + block) % BLOCK_STRIPES);
     }
 }

@@ -75,6 +75,7 @@ public final class RecordFetcher {
             long bytes = 0;
             for (int i = 0; i < ids.size(); i++) {
                 if (i == TIMED_READS
+                        && !view.isSealed(store.ident())
                         && nanos.getAsLong() - start > TIMED_READS * DISK_NANOS
                         && bytes <= TIMED_READS * MAX_PREFETCHED_BYTES) {
                     prefetch(source, ids, prefetched);
@@ -89,6 +90,9 @@ public final class RecordFetcher {
     }
 
     private byte @Nullable [] read(ReadView.RecordSource source, RecordId id) {
+        if (view.isSealed(store.ident())) {
+            return store.get(view, id);
+        }
         byte[] cached = view.cachedRecord(store.ident(), id.number());
         return cached != null
                 ? cached

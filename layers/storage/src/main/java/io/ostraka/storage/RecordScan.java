@@ -39,7 +39,7 @@ public final class RecordScan implements AutoCloseable {
         this.store = store;
         position = after;
         rows = store.rows(view);
-        cached = !view.isLayered(store.ident());
+        cached = !view.isLayered(store.ident()) && !view.isSealed(store.ident());
         fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
     }
 

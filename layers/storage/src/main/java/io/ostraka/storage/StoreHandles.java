@@ -30,6 +30,7 @@ record StoreHandles(
         List<ColumnFamilyHandle> allHandles,
         List<AutoCloseable> options,
         RecordCache cache,
+        SealedIdents sealed,
         Map<Family, EmptyRanges> emptyRanges,
         IndexCompaction indexCompaction,
         CompactionGuard compactionGuard,
@@ -57,8 +58,8 @@ record StoreHandles(
         boolean written = false;
         long sequence = database.getLatestSequenceNumber() + 1;
         // No snapshot sees the cached records until the write has advanced the sequence number.
-        try (ForkedTask caching =
-                        new ForkedTask(batch.writes(Family.RECORDS).size(), () -> cache.beforeWrite(batch, sequence));
+        try (ForkedTask caching = new ForkedTask(
+                        batch.writes(Family.RECORDS).size(), () -> cache.beforeWrite(batch, sequence, sealed));
                 WriteBatch encoded = encoder.encode(batch, this::handle)) {
             awaitDurable.run();
             caching.join();
@@ -132,9 +133,11 @@ record StoreHandles(
             for (Family family : Family.values()) {
                 handles.put(family, all.get(handles.size()));
             }
+            SealedIdents sealed;
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());
                 StoreIntegrity.recordOpen(folder, store);
+                sealed = new SealedIdents(store, Objects.requireNonNull(handles.get(Family.META)));
                 TableIngestion.rollBack(
                         store,
                         Objects.requireNonNull(handles.get(Family.META)),
@@ -151,6 +154,7 @@ record StoreHandles(
                     all,
                     options,
                     resources.newRecordCache(),
+                    sealed,
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
                     new IndexCompaction(),
                     guard,

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -192,7 +191,6 @@ class TableIngestionTest {
         try (ReadView before = engine.read();
                 RecordWatch watch = engine.watchRecords(7)) {
             assertThat(STORE.get(before, id(2))).isNull();
-            Optional<BlockVersion> version = before.blockVersion(7, 0);
             before.emptyRanges(Family.RECORDS).learn(7, STORE.start(), false, before.sequence(), STORE.end());
             write(batch -> batch.ingest(table(1, 3)));
 
@@ -201,7 +199,6 @@ class TableIngestionTest {
                     assertThat(STORE.get(before, id(2))).isNull();
                     assertThat(STORE.get(after, id(2))).isEqualTo(DOCUMENT.toByteArray());
                 }
-                assertThat(after.blockVersion(7, 0)).isPresent().isNotEqualTo(version);
                 assertThat(after.emptyRanges(Family.RECORDS).skip(7, STORE.start(), false, after.sequence()))
                         .isEqualTo(STORE.start());
             }

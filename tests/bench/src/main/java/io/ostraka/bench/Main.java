@@ -20,6 +20,7 @@ import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.scale.ShardCountBench;
+import io.ostraka.bench.size.SeriesBench;
 import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.soak.SoakBench;
 import io.ostraka.bench.stream.StreamLatency;
@@ -38,6 +39,7 @@ public final class Main {
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
+                   ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer
@@ -90,6 +92,7 @@ public final class Main {
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));
             case "size" -> SizeBench.run(Arrays.asList(rest));
+            case "series" -> SeriesBench.run(Arrays.asList(rest));
             case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hot-shard" ->
                 HotShardBench.run(Arrays.stream(rest).findFirst().map(Path::of));

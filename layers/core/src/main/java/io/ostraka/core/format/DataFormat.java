@@ -47,6 +47,8 @@ public enum DataFormat {
     ORPHAN_PURGE(7),
     /** A collection can store its records in the order of its shard key, or of {@code _id} if it is clustered. */
     ORDERED_RECORDS(7),
+    /** A time series stores its records by series and time, and seals them into blocks. */
+    SEALED_SERIES(7),
     /** The balancer can give a shard several migrations at once. */
     CONCURRENT_MIGRATIONS(7),
     /** A proposal can carry records as a table file, and their oplog entries then omit the documents. */

@@ -3,6 +3,8 @@ package io.ostraka.node.apply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.OplogRow;
@@ -128,6 +130,7 @@ final class Applier {
                     commitTime = Optional.of(visibleTime);
                 }
                 case Change.Ingest(var table) -> data.ingest(table);
+                case Change.SealRows(var collection, var seal) -> data.seal(collection, seal);
                 case Change.PutEntry put -> data.putEntry(put);
                 case Change.DeleteEntry delete -> data.deleteEntry(delete);
                 case Change.Count count -> data.count(count);
@@ -174,6 +177,13 @@ final class Applier {
             });
         }
         data.redefine(change.ident(), change);
+        if (change instanceof CatalogChange.SetOrder(var ident, var _)) {
+            // A converted time series no longer needs the entries of the indexes that became implicit.
+            data.catalog().byIdent(ident).filter(CollectionEntry::isTimeSeries).stream()
+                    .flatMap(entry -> entry.indexes().stream())
+                    .filter(IndexEntry::isImplicit)
+                    .forEach(index -> stored.history().retain(index.ident(), time, batch));
+        }
     }
 
     private void truncateOplog(long below) {

@@ -13,6 +13,7 @@ import io.ostraka.storage.Layer;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
+import io.ostraka.storage.Seal;
 import io.ostraka.storage.StoredKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,7 +123,7 @@ final class VersionedBatch {
         if (purge != null && purge.contiguous()) {
             run.add(key);
         } else if (document == null) {
-            batch.delete(Family.RECORDS, key);
+            batch.delete(store, Family.RECORDS, key);
         } else {
             batch.put(Family.RECORDS, key, document.array(), document.offset(), document.size());
         }
@@ -144,6 +145,14 @@ final class VersionedBatch {
                 new Counters(
                         now.totals(), Math.max(now.lastRecord(), table.numbers().last()), now.deletedBytes()));
         batch.ingest(table);
+    }
+
+    /** Applies a seal, which needs no undo records. The rows that it removes await compaction like deleted ones. */
+    void seal(int collection, Seal seal) {
+        long removed = seal.apply(batch, store);
+        Counters now = counters.computeIfAbsent(collection, this::storedCounters);
+        counters.put(collection, new Counters(now.totals(), now.lastRecord(), now.deletedBytes() + removed));
+        counted.add(collection);
     }
 
     void putEntry(Change.PutEntry put) {
@@ -169,7 +178,7 @@ final class VersionedBatch {
                     () -> delete.exact() ? delete.key().typeBits() : batch.get(store, Family.INDEX, key),
                     null);
         }
-        batch.delete(Family.INDEX, key);
+        batch.delete(store, Family.INDEX, key);
     }
 
     /**

@@ -34,7 +34,7 @@ public sealed interface CatalogChange {
 
     record SetOptions(int ident, BsonDocument options) implements CatalogChange {}
 
-    /** Changes the layout of an empty collection. Requires data format 7. */
+    /** Changes the layout of an empty collection, or of a time series that is being converted. Requires data format 7. */
     record SetOrder(int ident, Optional<RecordOrder> order) implements CatalogChange {}
 
     record SetPreImages(int ident, boolean preImages) implements CatalogChange {}

@@ -80,6 +80,11 @@ public record IndexEntry(
         return implicit.isPresent();
     }
 
+    /** Whether the index lacks keys: records have none for the elements of a time series' metadata arrays. */
+    public boolean lacksArrayKeys() {
+        return isImplicit() && multikey != 0;
+    }
+
     /** Returns where the entries are read. */
     public IndexStore store() {
         return implicit.isPresent()

@@ -41,7 +41,22 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
         return Optional.empty();
     }
 
-    /** Returns the collection's key ranges in the index family: those of its stored indexes, and of its locators. */
+    /** Whether each record's number is mapped to its order key. */
+    default boolean hasLocators() {
+        return order().isPresent() && order().get().kind() == RecordOrder.Kind.KEY;
+    }
+
+    /** Whether records can be found by their numbers, which those of an ordered time series cannot. */
+    default boolean findsNumbers() {
+        return order().isEmpty() || hasLocators();
+    }
+
+    /** Whether all records are sorted by series and time, so that they can be sealed. */
+    default boolean isInSeriesOrder() {
+        return order().isPresent() && order().get().kind() == RecordOrder.Kind.SERIES;
+    }
+
+    /** Returns the collection's key ranges in the index family: those of its stored indexes, and of its locators or blocks. */
     default List<IndexStore> indexStores() {
         return Stream.concat(
                         indexes().stream().filter(index -> !index.isImplicit()).map(IndexEntry::store),

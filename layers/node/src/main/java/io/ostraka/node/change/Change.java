@@ -7,6 +7,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.storage.RecordTable;
+import io.ostraka.storage.Seal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -123,6 +124,9 @@ public sealed interface Change {
      * collection. Requires data format 7.
      */
     record Ingest(RecordTable table) implements Change {}
+
+    /** Moves records or index entries of a time series into blocks. Requires data format 7. */
+    record SealRows(int collection, Seal seal) implements Change {}
 
     record OfCatalog(CatalogChange change) implements Change {}
 

@@ -35,6 +35,7 @@ public final class ProposalCodec {
     private static final byte SEPARATE_ENTRIES = 18;
     private static final byte INGEST = 19;
     private static final byte PURGE = 23;
+    private static final byte SEAL_ROWS = 27;
 
     private ProposalCodec() {}
 
@@ -88,6 +89,7 @@ public final class ProposalCodec {
                 case Change.PutRecord put -> ProposalSink.bufferedBytes(put.document()) + 32;
                 case Change.PatchRecord patch -> patch.delta().length + 32;
                 case Change.Ingest _ -> 256;
+                case Change.SealRows rows -> rows.seal().bytes();
                 case Change.PutStamped put -> put.document().size() + 32;
                 case Change.Row row ->
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
@@ -165,6 +167,10 @@ public final class ProposalCodec {
                 sink.signed(patch.checksum());
             }
             case Change.Ingest(var table) -> ingest(sink, table);
+            case Change.SealRows rows -> {
+                sink.raw(SEAL_ROWS);
+                SealCodec.write(sink, rows);
+            }
             case Change.EventStep(var step) -> {
                 sink.raw(EVENT_STEP);
                 sink.number(step);
@@ -263,6 +269,7 @@ public final class ProposalCodec {
                         id(source),
                         (int) source.signed(),
                         source.slice()));
+            case SEAL_ROWS -> SealCodec.read(source);
             case EVENT_STEP -> new Change.EventStep((int) source.number());
             case SEPARATE_ENTRIES -> new Change.SeparateEntries((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));

@@ -221,7 +221,11 @@ public final class NodeCommands {
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
                 new CloneCollectionAsCappedCommand(reading, member.collections(), member::inserter),
                 new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
-                new CompactCommand(reading, member.engine()),
+                new CompactCommand(
+                        reading,
+                        member.engine(),
+                        member.parts(),
+                        () -> member.set().group().leadership().isPresent()),
                 new DbHashCommand(
                         member.views(),
                         member.settings().address(),

@@ -326,7 +326,8 @@ public final class Editor {
                     EditGroup.Result result = unblocked(collection, selection, edit, group, operation);
                     matched += result.matched();
                     modified += result.modified();
-                    if (collection.order().isPresent() && !result.missing().isEmpty()) {
+                    if ((collection.order().isPresent() || collection.isTimeSeries())
+                            && !result.missing().isEmpty()) {
                         relocated(view, collection, result.missing()).stream()
                                 .filter(found -> selection.test(collection).test(found.document())
                                         && (within.isEmpty() || isWithin(within.get(), collection, found.document()))

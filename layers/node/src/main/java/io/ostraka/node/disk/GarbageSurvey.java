@@ -140,12 +140,16 @@ final class GarbageSurvey {
                 return Optional.of(new Garbage(Kind.OVERWRITTEN, entry.ident(), ranges, excess, deleted));
             }
         }
-        if (deleted == 0 || deleted < gain * totals.bytes()) {
+        // Blocks are much smaller than their documents, and than the rows that sealing has deleted.
+        long kept = entry.isInSeriesOrder()
+                ? Math.min(totals.bytes(), dataBytes(entry.ident(), entry.ident() + 1))
+                : totals.bytes();
+        if (deleted == 0 || deleted < gain * kept) {
             return Optional.empty();
         }
         // The count includes updates that shrank documents.
         List<Range> ranges = ranges(entry, deleted >= totals.bytes() ? Target.OLD_VERSIONS : Target.DELETED_KEYS, live);
-        double share = (double) deleted / (deleted + totals.bytes());
+        double share = (double) deleted / (deleted + kept);
         long size = ranges.stream().mapToLong(range -> range.size(engine)).sum();
         return Optional.of(new Garbage(Kind.DELETED, entry.ident(), ranges, (long) (share * size), deleted));
     }
@@ -165,7 +169,10 @@ final class GarbageSurvey {
         retained.forEach(used::add);
         for (CollectionEntry entry : view.catalog().all()) {
             used.add(entry.ident());
-            entry.indexes().forEach(index -> used.add(index.ident()));
+            // The conversion of a time series drops the entries of the index that becomes implicit.
+            entry.indexes().stream()
+                    .filter(index -> !(index.isImplicit() && entry.isTimeSeries()))
+                    .forEach(index -> used.add(index.ident()));
         }
         List<Garbage> found = new ArrayList<>();
         int[] idents = used.build().sorted().toArray();

@@ -40,6 +40,7 @@ public final class TtlMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
 
     private static final int TURN_DOCUMENTS = 10_000;
+    private static final int SERIES_TURN_FACTOR = 20;
     private static final long TURN_BYTES = 16 << 20;
     private static final long TURN_ID_BYTES = 256 << 10;
     private static final Duration BLOCKED_DELAY = Duration.ofMillis(100);
@@ -173,7 +174,13 @@ public final class TtlMonitor implements Runnable {
         try (View view = parts.views().open()) {
             Totals totals = view.totals(collection);
             long meanBytes = totals.bytes() / Math.max(1, totals.documents());
-            return Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
+            // Each turn on a sealed time series seeks through its series again, and no migration waits for an unsharded
+            // one.
+            int factor = view.store().isSealed(collection.ident())
+                            && collection.ownership().isEmpty()
+                    ? SERIES_TURN_FACTOR
+                    : 1;
+            return factor * Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
         }
     }
 

@@ -24,6 +24,7 @@ public final class MemberParameters {
     private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
     private volatile boolean diskUse = true;
+    private volatile boolean sealsTimeSeries = true;
     private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
 
     private volatile long orphanDelayMillis;
@@ -52,6 +53,10 @@ public final class MemberParameters {
     /** The most documents in a batch of a range deletion; 0 leaves the size to the range deleter. */
     public int rangeDeleterBatchSize() {
         return rangeDeleterBatchSize;
+    }
+
+    boolean sealsTimeSeries() {
+        return sealsTimeSeries;
     }
 
     long historySeconds() {
@@ -106,6 +111,7 @@ public final class MemberParameters {
                         count -> maxConcurrentMigrations = (int) count),
                 Parameter.withoutEffect("syncdelay", 60, 0, 3_600),
                 Parameter.withoutEffect("maxIndexBuildMemoryUsageMegabytes", 200, 50, Integer.MAX_VALUE),
+                Parameter.flag("timeSeriesSealingEnabled", true, on -> sealsTimeSeries = on),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",

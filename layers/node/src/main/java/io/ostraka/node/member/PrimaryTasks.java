@@ -9,6 +9,7 @@ import io.ostraka.node.crud.MetadataSorter;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.expiry.TtlMonitor;
+import io.ostraka.node.series.SealScheduler;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
 import io.ostraka.node.set.ReplicaSet;
@@ -59,6 +60,9 @@ final class PrimaryTasks {
                 "time-series-metadata",
                 operation ->
                         new MetadataSorter(parts, member.editor(new Bypass(true, true)), contexts, operation).run());
+        add(
+                "time-series-sealing",
+                operation -> new SealScheduler(parts, member.parameters()::sealsTimeSeries, operation).run());
         add("set-follows", this::followConfig);
         add("session-records", operation -> new SessionExpiry(parts, SessionExpiry.Limits.DEFAULT, operation).run());
     }

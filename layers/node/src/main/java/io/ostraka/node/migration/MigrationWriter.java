@@ -305,11 +305,16 @@ public final class MigrationWriter {
                     : equal.stream()
                             .filter(each -> hasKeyOf(document, present(each).orElseThrow()))
                             .findFirst();
-            RecordId record = had.orElseGet(() -> term.nextRecord(target, document));
+            // A measurement moves when its time or metadata changes.
+            RecordId record = had.filter(stored -> !target.relocates(stored, document))
+                    .orElseGet(() -> term.nextRecord(target, document));
             touched.add(record);
             if (had.isPresent()) {
-                RawDocument before = present(record).orElseThrow();
-                changes.update(target, record, before, document, countedKeys(before), keys, false);
+                RawDocument before = present(had.get()).orElseThrow();
+                touched.add(had.get());
+                now.put(had.get(), Optional.empty());
+                equal.set(equal.indexOf(had.get()), record);
+                changes.update(target, had.get(), record, before, document, countedKeys(before), keys, false);
                 grown = grown.minus(DocumentSum.of(before));
             } else {
                 changes.insert(target, record, document, keys, false);

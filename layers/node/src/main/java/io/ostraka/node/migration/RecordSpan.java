@@ -42,7 +42,7 @@ public record RecordSpan(byte[] from, byte[] to) {
     }
 
     private static int sortedFields(CollectionEntry collection, ShardKey key) {
-        if (collection.order().isEmpty() || !key.placesByBytes()) {
+        if (collection.order().isEmpty() || collection.isTimeSeries() || !key.placesByBytes()) {
             return 0;
         }
         ShardKey order = collection.order().get().key();

@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
+import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -86,6 +87,11 @@ public interface PlacementGuard {
     /** Whether this member is one of a shard, and no config server, which keeps the settings of the whole cluster. */
     default boolean isOfShard() {
         return true;
+    }
+
+    /** Returns the collections that list, by {@code ns}, the migrations, reshardings and range deletions of this shard. */
+    default List<Namespace> rangeTaskCollections() {
+        return List.of();
     }
 
     /** Everything may run here: a member that is no shard. */

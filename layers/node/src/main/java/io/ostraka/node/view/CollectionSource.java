@@ -1,19 +1,20 @@
 package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.column.BlockCursor;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
-import io.ostraka.query.execute.BlockSource;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.SeriesCursor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class CollectionSource implements TailedSource {
     public static List<PlannedIndex> indexes(ReadableCollection collection) {
         List<PlannedIndex> ready = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
-            if (index.isReady() && index.hasCurrentKeys()) {
+            if (index.isReady() && index.hasCurrentKeys() && !index.lacksArrayKeys()) {
                 ready.add(new PlannedIndex(index.definition(), index.multikey()));
             }
         }
@@ -135,20 +136,14 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
-        return recordsBetween(last.orElse(RecordId.START), Long.MAX_VALUE);
-    }
 
-    /** Scans the records after a position and below a number. */
-    Walk<Stored> recordsBetween(RecordId after, long before) {
-        RecordScan scan = new RecordScan(view.store(), new RecordStore(collection.ident()), after);
+        RecordScan scan =
+                new RecordScan(view.store(), new RecordStore(collection.ident()), last.orElse(RecordId.START));
         return new Walk<>() {
             @Override
             public Stored next() {
                 byte[] document = scan.next();
-                return document == null
-                                || (before != Long.MAX_VALUE && scan.id().number() >= before)
-                        ? null
-                        : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
+                return document == null ? null : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
             }
 
             @Override
@@ -209,9 +204,11 @@ public final class CollectionSource implements TailedSource {
     }
 
     @Override
-    public Optional<BlockSource> blocks() {
-        return collection.isTimeSeries() && !view.store().isLayered(collection.ident())
-                ? Optional.of(new CollectionBlocks(view, collection, counted))
-                : Optional.empty();
+    public BlockCursor blocks(Optional<IndexDefinition> index) {
+        if (counted) {
+            index.flatMap(definition -> collection.index(definition.name()))
+                    .ifPresentOrElse(view::used, () -> view.scanned(collection, false));
+        }
+        return new SeriesCursor(view.store(), collection.ident());
     }
 }

@@ -35,6 +35,7 @@ public final class LaidChanges {
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
                 case Change.Count _,
                         Change.Purge _,
+                        Change.SealRows _,
                         Change.Ingest _,
                         Change.EventStep _,
                         Change.SeparateEntries _,

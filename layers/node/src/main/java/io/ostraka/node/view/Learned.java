@@ -10,5 +10,4 @@ record Learned(
         CollectionScans scans,
         PlanCache plans,
         FoundRecords found,
-        OrphanCheck orphans,
-        BlockCache blocks) {}
+        OrphanCheck orphans) {}

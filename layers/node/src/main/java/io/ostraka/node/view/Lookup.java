@@ -100,7 +100,7 @@ public final class Lookup {
      * come from the document alone, and are looked for in the index.
      */
     private static Optional<Found> guessed(View view, ReadableCollection collection, KeyString id) {
-        if (!collection.collation().isSimple()) {
+        if (!collection.collation().isSimple() || !collection.findsNumbers()) {
             return Optional.empty();
         }
         return view.found()

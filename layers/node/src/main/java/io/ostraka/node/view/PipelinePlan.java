@@ -25,7 +25,7 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
     public static Optional<PipelinePlan> of(
             View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         return RandomSample.draw(view, collection, selection, rest)
-                .or(() -> BlockPlanner.plan(view, collection, selection, rest))
+                .or(() -> ColumnPlanner.plan(view, collection, selection, rest))
                 .or(() -> skipWithinGroups(view, collection, selection, rest))
                 .or(() -> skipWithinRankedGroups(view, collection, selection, rest));
     }

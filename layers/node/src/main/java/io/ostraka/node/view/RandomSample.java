@@ -7,7 +7,10 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.storage.RecordStore;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +49,21 @@ final class RandomSample {
         long population = view.totals(collection).owned();
         long probes = population / DOCUMENTS_PER_PROBE;
         Set<RecordId> drawn = new LinkedHashSet<>();
+        if (!collection.findsNumbers()) {
+            if (sample.count() > probes || !view.hasNoOrphans(collection)) {
+                return Optional.empty();
+            }
+            PositionSample.draw(
+                    view,
+                    collection,
+                    sample.count(),
+                    selection.context().splitRandom()::nextLong,
+                    selection.context().interruption()::check,
+                    rows -> drawn.add(RecordStore.recordId(rows.key())));
+            List<RecordId> shuffled = new ArrayList<>(drawn);
+            Collections.shuffle(shuffled, selection.context().splitRandom());
+            return fetch(shuffled, sample, population, rest);
+        }
         try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
             long first = numbers.first();
             if (sample.count() > probes || first == 0) {
@@ -66,6 +84,11 @@ final class RandomSample {
                         .ifPresent(drawn::add);
             }
         }
+        return fetch(drawn, sample, population, rest);
+    }
+
+    private static Optional<PipelinePlan> fetch(
+            Collection<RecordId> drawn, Stage.Sample sample, long population, Pipeline rest) {
         List<Stage> stages = new ArrayList<>(rest.stages());
         stages.set(0, new Stage.Sample(sample.count(), sample.part(), sample.tells(), population));
         return Optional.of(new PipelinePlan(

@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.check.Check;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.storage.Family;
@@ -20,7 +21,8 @@ public final class RecordsByNumber implements AutoCloseable {
 
     public RecordsByNumber(View view, ReadableCollection collection) {
         store = new RecordStore(collection.ident());
-        hasLocators = collection.order().isPresent();
+        Check.that(collection.findsNumbers(), "the records have locators or are in insertion order");
+        hasLocators = collection.hasLocators();
         // A locator has the key that its record would have in insertion order.
         rows = view.store().rows(hasLocators ? Family.INDEX : Family.RECORDS, store.start(), store.end());
     }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NO_QUERY_EXECUTION_PLANS;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
@@ -18,7 +19,9 @@ import io.ostraka.query.filter.MetadataFilter;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.AccessMethod;
+import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.query.plan.PlanNode;
@@ -47,6 +50,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     private static final RawDocument NATURAL =
             new RawBuilder().put("$natural", 1).build();
 
+    private static final Pipeline NO_STAGES = new Pipeline(List.of());
     /** Databases the server itself reads, with few documents. */
     private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
 
@@ -63,9 +67,21 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         }
         List<String> key =
                 collection.ownership().map(owned -> owned.key().fields()).orElse(List.of());
-        return query.filtered(MetadataFilter.widen(
-                query.filter(),
-                path -> isWithin(path, meta.getValue()) && key.stream().noneMatch(field -> isWithin(path, field))));
+        // A scan answers a hint of an index that lacks keys.
+        boolean unusable = query.hint().isPresent()
+                && collection.indexes().stream()
+                        .anyMatch(index -> index.lacksArrayKeys()
+                                && isHinted(index.definition(), query.hint().get()));
+        return (unusable ? query.unhinted() : query)
+                .filtered(MetadataFilter.widen(
+                        query.filter(),
+                        path -> isWithin(path, meta.getValue())
+                                && key.stream().noneMatch(field -> isWithin(path, field))));
+    }
+
+    private static boolean isHinted(IndexDefinition index, RawDocument hint) {
+        return new BsonString(index.name()).equals(hint.get(""))
+                || ValueOrder.equal(hint.toBson(), index.keyPattern().toBson());
     }
 
     private static boolean isWithin(FieldPath path, String parent) {
@@ -92,6 +108,21 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     private PlanChoice choose(View view, ReadableCollection collection, boolean useCache) {
+        Optional<PipelinePlan> columns = ColumnPlanner.plan(view, collection, this, NO_STAGES);
+        return columns.isPresent() ? PlanChoice.only(columns.get().plan()) : chooseByRows(view, collection, useCache);
+    }
+
+    /** Returns the plans that read records or index entries one by one. */
+    List<PlanNode> candidates(View view, ReadableCollection collection) {
+        FindQuery query = queryOn(collection);
+        List<PlannedIndex> indexes = CollectionSource.indexes(collection);
+        List<PlannedIndex> allowed = set(collection, indexes)
+                .or(() -> view.plans().allowed(collection.ident(), query, indexes))
+                .orElse(indexes);
+        return indexed(Planner.candidates(query, allowed, Optional.empty(), context.limits()), collection);
+    }
+
+    private PlanChoice chooseByRows(View view, ReadableCollection collection, boolean useCache) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
@@ -138,11 +169,12 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     public Optional<PlanNode> distinct(View view, ReadableCollection collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         return Planner.distinct(
-                queryOn(collection),
-                path,
-                set(collection, indexes).orElse(indexes),
-                view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
-                context.limits());
+                        queryOn(collection),
+                        path,
+                        set(collection, indexes).orElse(indexes),
+                        view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
+                        context.limits())
+                .or(() -> ColumnPlanner.distinct(view, collection, this, path));
     }
 
     /** The indexes an administrator has left to this query, if he has said so. */
@@ -184,7 +216,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         if (shown.isPresent()) {
             return openNatural(shown.get().source(view, query.filter()), collection);
         }
-        PlanChoice choice = choose(view, collection);
+        PlanChoice choice = told.isEmpty() ? choose(view, collection) : chooseByRows(view, collection, true);
         return Execution.open(
                 choice.plan(), choice.alternatives(), new CollectionSource(view, collection), context, told);
     }

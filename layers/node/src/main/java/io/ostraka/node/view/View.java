@@ -235,8 +235,4 @@ public final class View implements AutoCloseable {
     public void excludeFromSampling() {
         sampled = false;
     }
-
-    BlockCache blocks() {
-        return learned.blocks();
-    }
 }

@@ -27,8 +27,6 @@ import java.util.function.Predicate;
 
 /** Opens Views on a member's store. Safe for many threads. */
 public final class Views {
-    /** The heap limit divided by the capacity for time series blocks. */
-    private static final int BLOCK_CACHE_HEAP_SHARE = 32;
 
     private final Engine engine;
     private final StateMachine machine;
@@ -45,8 +43,7 @@ public final class Views {
                 new CollectionScans(),
                 new PlanCache(),
                 new FoundRecords(),
-                new OrphanCheck(),
-                new BlockCache(Runtime.getRuntime().maxMemory() / BLOCK_CACHE_HEAP_SHARE));
+                new OrphanCheck());
     }
 
     public StoreFiles files() {

@@ -22,6 +22,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.query.index.Multikey;
+import io.ostraka.storage.Seal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -313,7 +314,7 @@ public final class ChangeList {
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         Check.that(id.hasOrderKey() == collection.order().isPresent(), "a record has its collection's layout");
         int at = put(collection, id, document);
-        if (id.hasOrderKey()) {
+        if (collection.hasLocators()) {
             changes.add(Change.PutEntry.locator(collection.ident(), id));
             bytes += 2L * id.toByteArray().length;
         }
@@ -437,7 +438,7 @@ public final class ChangeList {
     private void takeAway(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         changes.add(new Change.DeleteRecord(collection.ident(), id));
-        if (id.hasOrderKey()) {
+        if (collection.hasLocators()) {
             changes.add(Change.DeleteEntry.locator(collection.ident(), id));
             bytes += id.toByteArray().length;
         }
@@ -518,6 +519,13 @@ public final class ChangeList {
     public void purge(Change.Purge purge) {
         Check.that(changes.isEmpty(), "a purge is the first change");
         changes.add(purge);
+    }
+
+    /** Adds a seal. It frees space, so it may use the disk reserve as a deletion does. */
+    public void seal(CollectionEntry collection, Seal seal) {
+        disk.deleteDocument(false);
+        changes.add(new Change.SealRows(collection.ident(), seal));
+        bytes += seal.bytes();
     }
 
     public void lease(Change.RedoLease lease) {
@@ -635,10 +643,7 @@ public final class ChangeList {
     }
 
     private void add(CollectionEntry collection, DocumentKeys keys, Collection<KeyString> fresh, RecordId id) {
-        if (keys.index().isImplicit()) {
-            return;
-        }
-        for (KeyString key : fresh) {
+        for (KeyString key : keys.index().isImplicit() ? List.<KeyString>of() : fresh) {
             changes.add(new Change.PutEntry(
                     keys.index().ident(), key, id, versioned && keys.index().isReady()));
             bytes += key.bytes().length + 16L + id.toByteArray().length;

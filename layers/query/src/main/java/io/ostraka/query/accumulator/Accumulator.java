@@ -1,6 +1,8 @@
 package io.ostraka.query.accumulator;
 
+import io.ostraka.core.column.Column;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.value.ColumnValues;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -10,6 +12,13 @@ import org.jspecify.annotations.NullMarked;
 public interface Accumulator {
     /** Adds one document's value, which may be missing. */
     void add(BsonValue value);
+
+    /** Adds the values of {@code rows[from]} up to, but excluding, {@code rows[to]}. */
+    default void addRows(Column column, int[] rows, int from, int to) {
+        for (int i = from; i < to; i++) {
+            add(ColumnValues.get(column, rows[i]));
+        }
+    }
 
     /** Returns the final value, which may be missing. */
     BsonValue result();

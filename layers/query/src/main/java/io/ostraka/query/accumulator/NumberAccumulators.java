@@ -1,5 +1,6 @@
 package io.ostraka.query.accumulator;
 
+import io.ostraka.core.column.Column;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Total;
 import io.ostraka.query.value.Values;
@@ -25,6 +26,11 @@ public final class NumberAccumulators {
             if (Values.isNumber(value)) {
                 total.add(value);
             }
+        }
+
+        @Override
+        public void addRows(Column column, int[] rows, int from, int to) {
+            var _ = total.addRows(column, rows, from, to);
         }
 
         @Override
@@ -64,6 +70,11 @@ public final class NumberAccumulators {
                 total.add(value);
                 count++;
             }
+        }
+
+        @Override
+        public void addRows(Column column, int[] rows, int from, int to) {
+            count += total.addRows(column, rows, from, to);
         }
 
         @Override

@@ -2,7 +2,9 @@ package io.ostraka.query.accumulator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ostraka.core.column.Column;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.value.ColumnValues;
 import io.ostraka.query.value.Values;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -89,6 +91,24 @@ final class SingleValueAccumulators {
             super(greatest ? "$max" : "$min");
             this.collation = collation;
             this.greatest = greatest;
+        }
+
+        @Override
+        public void addRows(Column column, int[] rows, int from, int to) {
+            byte[] types = column.types();
+            long[] codes = column.codes();
+            double sign = greatest ? 1 : -1;
+            double best = Double.NEGATIVE_INFINITY;
+            for (int i = from; i < to; i++) {
+                double number = sign * ColumnValues.approximate(types[rows[i]], codes[rows[i]]);
+                best = number > best ? number : best;
+            }
+            for (int i = from; i < to; i++) {
+                boolean worse = sign * ColumnValues.approximate(types[rows[i]], codes[rows[i]]) < best;
+                if (!worse) {
+                    add(ColumnValues.get(column, rows[i]));
+                }
+            }
         }
 
         @Override

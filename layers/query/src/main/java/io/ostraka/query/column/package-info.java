@@ -1,2 +1,2 @@
-/** Groups time series measurements from in-memory blocks of columns. See decision 31. */
+/** Scans the blocks of a time series; see decision 80. */
 package io.ostraka.query.column;

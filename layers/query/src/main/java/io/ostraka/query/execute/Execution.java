@@ -47,8 +47,7 @@ public final class Execution implements AutoCloseable {
         }
         plan = next;
         counters = fresh;
-        return new Opening(source, context, told, next instanceof PlanNode.FirstPerKey)
-                .open(next, fresh, Optional.empty());
+        return new Opening(source, context, told, next instanceof PlanNode.FirstPerKey).open(next, fresh);
     }
 
     /** Opens a plan. The source stays its owner's. */
@@ -168,21 +167,17 @@ public final class Execution implements AutoCloseable {
 
     /** Opens operators, inputs first. */
     private record Opening(Source source, RunContext context, Set<Metadata> told, boolean skipsKeys) {
-        private Source.Walk<Row> open(PlanNode node, NodeCounters counters, Optional<PlanNode.Sort> above) {
+        private Source.Walk<Row> open(PlanNode node, NodeCounters counters) {
             List<Source.Walk<Row>> inputs = new ArrayList<>(1);
             for (PlanNode child : node.children()) {
-                inputs.add(open(
-                        child, counters.child(child), node instanceof PlanNode.Sort sort ? Optional.of(sort) : above));
+                inputs.add(open(child, counters.child(child)));
             }
             boolean keys = told.contains(Metadata.INDEX_KEY);
             Operator operator = switch (node) {
                 case PlanNode.RandomRecords(var ids) -> new Scans.OfList(ids);
-                case PlanNode.BlockGroup blocks ->
-                    new BlockGrouping(blocks, source.blocks().orElseThrow(), context, counters);
+                case PlanNode.ColumnScan scan -> new ColumnScanning(scan, source, context, counters);
                 case PlanNode.Eof _ -> new Operator.Nothing();
-                case PlanNode.CollectionScan scan ->
-                    SummarizedScan.of(scan, above, source, context, counters)
-                            .orElseGet(() -> new Scans.OfRecords(scan, source, context, counters));
+                case PlanNode.CollectionScan scan -> new Scans.OfRecords(scan, source, context, counters);
                 case PlanNode.IndexScan scan -> new Scans.OfEntries(scan, keys, skipsKeys, source, context, counters);
                 case PlanNode.FirstPerKey first -> new Operator.FirstPerKey(inputs.getFirst(), first.fields());
                 case PlanNode.DistinctScan scan -> new DistinctScanning(scan, source, context, counters);

@@ -151,7 +151,7 @@ public final class NodeCounters {
                 document.put("keysExamined", number(keysExamined));
                 document.put("docsExamined", number(docsExamined));
             }
-            case PlanNode.Fetch _, PlanNode.BlockGroup _, PlanNode.TextMatch _, PlanNode.CollectionScan _ ->
+            case PlanNode.Fetch _, PlanNode.ColumnScan _, PlanNode.TextMatch _, PlanNode.CollectionScan _ ->
                 document.put("docsExamined", number(docsExamined));
             case PlanNode.ShardingFilter _ ->
                 document.put("chunkSkips", number(children.getFirst().returned - returned));

@@ -1,6 +1,7 @@
 package io.ostraka.query.execute;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.column.BlockCursor;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
@@ -64,9 +65,9 @@ public interface Source {
     /** Whether this shard owns a document. True everywhere where the collection is not sharded. */
     boolean owns(RawDocument document);
 
-    /** Returns the records as blocks, if this source has them. */
-    default Optional<BlockSource> blocks() {
-        return Optional.empty();
+    /** Opens the records of a sealed time series. The scan counts as a use of the implicit index, if one is given. */
+    default BlockCursor blocks(Optional<IndexDefinition> index) {
+        throw new UnsupportedOperationException("Only a time series has blocks");
     }
 
     /** Scans several ranges in the given order. Without {@code keys}, only the record IDs of the entries are defined. */

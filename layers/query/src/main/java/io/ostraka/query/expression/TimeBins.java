@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.bson.BsonDateTime;
+import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -46,8 +47,15 @@ public final class TimeBins {
             return OptionalLong.empty();
         }
         DateUnit longest = Function.isOmitted(constant(call, 3)) ? DateUnit.DAY : DateUnit.MINUTE;
-        return OptionalLong.of(
-                Math.min(DateArguments.unit("$dateTrunc", constant(call, 1)).millis(), longest.millis()));
+        long unit = Math.min(DateArguments.unit("$dateTrunc", constant(call, 1)).millis(), longest.millis());
+        long size = constant(call, 2) instanceof BsonInt32 number ? Math.max(1, number.getValue()) : 1;
+        // Bins are counted from a midnight.
+        return OptionalLong.of(commonStep(unit * size, longest.millis()));
+    }
+
+    /** Returns the greatest common divisor of two intervals. */
+    public static long commonStep(long one, long other) {
+        return other == 0 ? one : commonStep(other, one % other);
     }
 
     /** Returns the top-level field of a {@code $dateTrunc} whose other arguments are constant. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds the paths that stages read. It may report too many; empty means that any field may be read. */
 @NullMarked
-final class Dependencies {
+public final class Dependencies {
     /** Operators that read a document without a field path, or whose result depends on how often they run. */
     private static final Set<String> OPAQUE =
             Set.of("$getField", "$meta", "$rand", "$sampleRate", "$jsonSchema", "$where", "$text", "CURRENT");
@@ -27,14 +27,14 @@ final class Dependencies {
 
     private Dependencies() {}
 
-    static Optional<Set<FieldPath>> ofMatch(BsonDocument match) {
+    public static Optional<Set<FieldPath>> ofMatch(BsonDocument match) {
         Dependencies found = new Dependencies();
         found.match(match);
         return found.result().map(_ -> found.paths);
     }
 
     /** Returns the top-level input fields that determine the output of the stages. */
-    static Optional<Set<String>> of(List<Stage> stages) {
+    public static Optional<Set<String>> of(List<Stage> stages) {
         Dependencies found = new Dependencies();
         for (Stage stage : stages) {
             switch (stage) {

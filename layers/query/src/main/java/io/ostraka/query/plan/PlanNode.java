@@ -2,13 +2,14 @@ package io.ostraka.query.plan;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.column.BlockQuery;
+import io.ostraka.query.column.ColumnQuery;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.geo.Near;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,8 +21,8 @@ public sealed interface PlanNode {
     /** Records that were drawn at random, without their documents. */
     record RandomRecords(List<RecordId> ids) implements PlanNode {}
 
-    /** Filters and groups a time series, from the first to the last block of records. Its rows are the groups. */
-    record BlockGroup(BlockQuery query, long first, long last) implements PlanNode {}
+    /** Scans a sealed time series. With a {@code group}, its rows are the groups. */
+    record ColumnScan(ColumnQuery query, Optional<Stage.Group> group) implements PlanNode {}
 
     record CollectionScan(Filter filter, boolean backwards) implements PlanNode {}
 
@@ -114,7 +115,7 @@ public sealed interface PlanNode {
         return switch (this) {
             case Eof _,
                     RandomRecords _,
-                    BlockGroup _,
+                    ColumnScan _,
                     CollectionScan _,
                     IndexScan _,
                     IdLookup _,

@@ -24,7 +24,7 @@ public final class PlanPrinter {
     public static String stage(PlanNode node) {
         return switch (node) {
             case PlanNode.RandomRecords _ -> "MULTI_ITERATOR";
-            case PlanNode.BlockGroup _ -> "BLOCK_GROUP";
+            case PlanNode.ColumnScan _ -> "COLUMN_SCAN";
             case PlanNode.Eof _ -> "EOF";
             case PlanNode.CollectionScan _ -> "COLLSCAN";
             case PlanNode.IndexScan _ -> "IXSCAN";
@@ -100,9 +100,21 @@ public final class PlanPrinter {
                 filter(document, near.filter());
             }
             case PlanNode.Fetch(var unused, var filter) -> filter(document, filter);
-            case PlanNode.BlockGroup blocks -> {
-                filter(document, blocks.query().filter());
-                document.putAll(blocks.query().group().toBson());
+            case PlanNode.ColumnScan(var scan, var group) -> {
+                filter(document, scan.filter());
+                document.put("direction", new BsonString(scan.backwards() ? "backward" : "forward"));
+                scan.index().ifPresent(index -> document.put("indexName", new BsonString(index.name())));
+                scan.fields()
+                        .ifPresent(names -> document.put(
+                                "fields",
+                                new BsonArray(names.stream()
+                                        .sorted()
+                                        .map(BsonString::new)
+                                        .toList())));
+                if (scan.perSeries() < Long.MAX_VALUE) {
+                    document.put("limitPerSeries", new BsonInt64(scan.perSeries()));
+                }
+                group.ifPresent(stage -> document.putAll(stage.toBson()));
             }
             case PlanNode.SortMerge(var unused, var by) ->
                 document.put("sortPattern", by.toDocument().toBson());
@@ -257,7 +269,7 @@ public final class PlanPrinter {
             case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4) ->
                 text.append(' ').append(projection.source().toJson());
             case PlanNode.Eof _,
-                    PlanNode.BlockGroup _,
+                    PlanNode.ColumnScan _,
                     PlanNode.RandomRecords _,
                     PlanNode.ShardingFilter _,
                     PlanNode.Or _,

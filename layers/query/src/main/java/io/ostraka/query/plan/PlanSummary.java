@@ -20,7 +20,7 @@ public final class PlanSummary {
     private static void collect(PlanNode node, boolean counts, Set<String> leaves) {
         switch (node) {
             case PlanNode.RandomRecords _ -> leaves.add("MULTI_ITERATOR");
-            case PlanNode.BlockGroup _ -> leaves.add("BLOCK_GROUP");
+            case PlanNode.ColumnScan _ -> leaves.add("COLUMN_SCAN");
             case PlanNode.Eof _ -> leaves.add("EOF");
             case PlanNode.CollectionScan _ -> leaves.add("COLLSCAN");
             case PlanNode.IdLookup _ -> leaves.add("IDHACK");

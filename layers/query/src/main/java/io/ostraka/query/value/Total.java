@@ -1,8 +1,10 @@
 package io.ostraka.query.value;
 
+import io.ostraka.core.column.Column;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.bson.BsonBoolean;
+import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
@@ -48,6 +50,28 @@ public final class Total {
                 }
             }
         }
+    }
+
+    /** Adds the numbers among some rows of a column, and returns how many there were. */
+    public int addRows(Column column, int[] rows, int from, int to) {
+        byte[] types = column.types();
+        long[] codes = column.codes();
+        int count = to - from;
+        for (int i = from; i < to; i++) {
+            int row = rows[i];
+            if (types[row] == Column.DOUBLE) {
+                anyDouble = true;
+                addDouble(Double.longBitsToDouble(codes[row]));
+            } else if (types[row] == Column.INT32 || types[row] == Column.INT64) {
+                anyLong |= types[row] == Column.INT64;
+                addInteger(codes[row]);
+            } else if (ColumnValues.get(column, row) instanceof BsonDecimal128 number) {
+                add(number);
+            } else {
+                count--;
+            }
+        }
+        return count;
     }
 
     private void addInteger(long value) {

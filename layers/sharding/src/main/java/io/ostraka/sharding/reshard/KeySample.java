@@ -8,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.PositionSample;
 import io.ostraka.node.view.RecordsByNumber;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -92,6 +93,14 @@ final class KeySample {
                 return Totals.ZERO;
             }
             Totals totals = view.totals(collection);
+            if (!collection.findsNumbers()) {
+                long draws = Math.min(
+                        (long) SEEKS_PER_SAMPLE * count, count * totals.documents() / Math.max(1, totals.owned()));
+                PositionSample.draw(view, collection, draws, random::random, () -> {}, rows -> {
+                    var _ = offer(collection, rows, consumer);
+                });
+                return totals;
+            }
             try (Rows rows = view.records(collection);
                     RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
                 if (totals.owned() <= count) {

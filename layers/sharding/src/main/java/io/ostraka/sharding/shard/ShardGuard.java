@@ -27,6 +27,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -577,5 +578,15 @@ public final class ShardGuard implements PlacementGuard {
                         Thread::startVirtualThread))
                 .getInt64("n")
                 .getValue();
+    }
+
+    @Override
+    public List<Namespace> rangeTaskCollections() {
+        return List.of(
+                MoveRows.DONATIONS,
+                MoveRows.RECEIPTS,
+                MoveRows.RANGE_DELETIONS,
+                ReshardRows.DONORS,
+                ReshardRows.RECIPIENTS);
     }
 }

@@ -49,6 +49,7 @@ class PlannerTest {
                     i -> "t: {$date: " + 1_000L * i + "}, m: {host: " + i % 10 + "}, v: "
                             + (i == 5_000 ? "[-1, 99999]" : Integer.toString(i)) + (i == 9_000 ? "" : ", w: 1"));
         }
+        run("{compact: 'series'}");
         run("{profile: 2}");
     }
 
@@ -180,24 +181,22 @@ class PlannerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {$match: {t: {$gte: {$date: 60000}, $lt: {$date: 70000}}}} | 4400
-            {$match: {'m.host': 3}}, {$sort: {t: -1}}, {$limit: 5} | 300
-            {$match: {'m.host': 3}}, {$sort: {t: 1}}, {$skip: 2}, {$limit: 5} | 4400
-            {$match: {'m.host': 3.5}} | 300
-            {$match: {w: null}} | 4400
-            {$match: {v: {$gt: 50000, $lt: 50001}}} | 4400
-            {$sort: {v: -1}}, {$limit: 2} | 4400
+            {$match: {t: {$gte: {$date: 60000}, $lt: {$date: 70000}}}}, {$sort: {t: 1}} | 10
+            {$match: {'m.host': 3}}, {$sort: {t: -1}}, {$limit: 5} | 5
+            {$match: {'m.host': 3}}, {$sort: {t: 1}}, {$skip: 2}, {$limit: 5} | 7
+            {$match: {'m.host': 3.5}} | 0
+            {$match: {w: null}} | 1024
+            {$match: {v: {$gt: 50000, $lt: 50001}}} | 1024
+            {$sort: {v: -1}}, {$limit: 2} | 12500
             """)
     void timeSeriesSkipBlocks(String stages, int limit) {
-        for (int pass = 0; pass < 2; pass++) {
-            List<Document> expected = aggregate("plain", stages, "");
-            assertThat(aggregate("series", stages, ", hint: {$natural: 1}")).isEqualTo(expected);
-        }
+        List<Document> expected = aggregate("plain", stages, "");
+        assertThat(aggregate("series", stages, "")).isEqualTo(expected);
         assertThat(examined()).isLessThanOrEqualTo(limit);
     }
 
     @Test
-    void aWriteInvalidatesItsBlocksSummary() {
+    void aSummaryDoesNotHideALaterWrite() {
         assertThat(aggregate("series", "{$match: {late: true}}", "")).isEmpty();
         run("{update: 'series', updates: [{q: {_id: 3000}, u: {$set: {late: true}}, multi: true}]}");
         assertThat(aggregate("series", "{$match: {late: true}}", "")).hasSize(1);

@@ -128,6 +128,10 @@ class VisibilityTest {
         String pair =
                 "{t: {$date: 0}, level: 0, m: {a: [{p: '1'}]}}, {t: {$date: 0}, level: 1, m: {a: [{p: 'secret'}]}},";
         run(server.root, "{insert: 'readings', documents: [" + pair.repeat(5_000) + "]}");
+        boolean sealed = server.host.equals(cluster.member);
+        if (sealed) {
+            run(server.root, "{compact: 'readings'}");
+        }
         run(server.root, "{create: 'lowest', viewOn: 'readings', pipeline: [{$match: {level: 0}}]}");
         String stages = "{$match: {'m.a': {$elemMatch: {$expr: {$toInt: '$p'}}}}}, {$group: {_id: 0, n: {$sum: 1}}}";
         assertThat(rows(server.root, aggregate("lowest", stages, "")))
@@ -136,7 +140,10 @@ class VisibilityTest {
             String command = aggregate(
                     "lowest", "{$match: {'m.a.p': {$regex: " + regex + "}}}, {$group: {_id: 0, n: {$sum: 1}}}", "");
             assertThat(rows(server.root, command)).containsExactly(Document.parse("{_id: 0, n: 5000}"));
-            assertThat(run(server.root, "{explain: " + command + "}").toJson()).contains("BLOCK_GROUP");
+            if (sealed) {
+                assertThat(run(server.root, "{explain: " + command + "}").toJson())
+                        .contains("COLUMN_SCAN");
+            }
         }
         assertThat(rows(server.root, aggregate("lowest", "{$match: {'m.a.p': /(ab)+/}}, {$count: 'n'}", "")))
                 .isEmpty();

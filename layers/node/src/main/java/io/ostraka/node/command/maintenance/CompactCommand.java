@@ -10,13 +10,17 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.series.SeriesSealer;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /**
  * {@code compact}: writes the files of a collection and its indexes anew on this member, without what was deleted.
@@ -24,19 +28,23 @@ import java.util.Arrays;
  * <pre>{ compact: name, dryRun?, force?, freeSpaceTargetMB? }  →  { bytesFreed } </pre>
  *
  * Reads and writes go on. A dry run changes nothing and gives no estimate. A collection smaller than
- * {@code freeSpaceTargetMB} cannot free that much and is skipped.
+ * {@code freeSpaceTargetMB} cannot free that much and is skipped. A primary first seals a time series.
  */
 public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
     private final Engine engine;
     private final SnapshotOpener reading;
+    private final WriteParts parts;
+    private final BooleanSupplier isPrimary;
 
-    public CompactCommand(SnapshotOpener reading, Engine engine) {
+    public CompactCommand(SnapshotOpener reading, Engine engine, WriteParts parts, BooleanSupplier isPrimary) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.reading = reading;
 
         this.engine = engine;
+        this.parts = parts;
+        this.isPrimary = isPrimary;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -61,6 +69,9 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
                     .build();
         }
 
+        if (collection instanceof CollectionEntry series && series.isTimeSeries() && isPrimary.getAsBoolean()) {
+            new SeriesSealer(parts, series, operation).runThoroughly();
+        }
         long freed = compact(engine, collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }

@@ -18,6 +18,9 @@ record RecordRanges(List<RecordId> starts) {
 
     /** Evenly spaced numbers are a sample of the keys in either layout. */
     static RecordRanges of(View view, ReadableCollection collection) {
+        if (!collection.findsNumbers()) {
+            return new RecordRanges(List.of(RecordId.START));
+        }
         Set<RecordId> starts = new TreeSet<>(Set.of(RecordId.START));
         try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
             long first = numbers.first();

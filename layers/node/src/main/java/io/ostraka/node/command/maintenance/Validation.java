@@ -105,8 +105,9 @@ public final class Validation {
 
     private void scan() {
         Totals kept = view.totals(collection);
-        List<IndexEntry> indexes =
-                collection.indexes().stream().filter(IndexEntry::isReady).toList();
+        List<IndexEntry> indexes = collection.indexes().stream()
+                .filter(index -> index.isReady() && !index.lacksArrayKeys())
+                .toList();
         RecordCheck.Scope scope =
                 new RecordCheck.Scope(view, collection, indexes, indexer, RecordRanges.of(view, collection));
         scanAll(scope, kept.documents());
@@ -156,7 +157,7 @@ public final class Validation {
     }
 
     private boolean hasCurrentLocators() {
-        return collection.order().isPresent() && !view.store().isLayered(collection.ident());
+        return collection.hasLocators() && !view.store().isLayered(collection.ident());
     }
 
     private void scanLocators(ScanWorkers.Worker worker) {

@@ -1,0 +1,132 @@
+package io.ostraka.node.series;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.Totals;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.StorageFailure;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a pass over a changed time series once its writes pause, or after a minute. Passes take turns. Runs on the primary. */
+@NullMarked
+public final class SealScheduler implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(SealScheduler.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    private static final int MIN_DOCUMENTS = 1_000;
+    /** Every pass examines the rows that cannot be sealed again, so each delays the next pass. */
+    private static final long DELAY_NANOS_PER_SKIPPED_ROW = 20_000;
+
+    private record Contents(Totals totals, long highestNumber, CollectionEntry definition) {}
+
+    private static final class State {
+        @Nullable
+        Contents polled;
+
+        @Nullable
+        Contents sealed;
+
+        @Nullable
+        SeriesSealer pass;
+
+        long earliestNanos;
+
+        State(long nanos) {
+            earliestNanos = nanos;
+        }
+    }
+
+    private final WriteParts parts;
+    private final BooleanSupplier enabled;
+    private final Operation operation;
+    private final Map<Integer, State> states = new TreeMap<>();
+
+    /** Creates the task; {@code operation} is killed at step-down. */
+    public SealScheduler(WriteParts parts, BooleanSupplier enabled, Operation operation) {
+        this.parts = parts;
+        this.enabled = enabled;
+        this.operation = operation;
+    }
+
+    @Override
+    public void run() {
+        while (true) {
+            long seen = parts.views().progress().catalogChanges();
+            if (parts.views().catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
+                var _ = operation.await(parts.views().progress().catalogChangeAfter(seen));
+                continue;
+            }
+            poll();
+            long end = parts.clock().nanos() + POLL_INTERVAL.toNanos();
+            for (long left = POLL_INTERVAL.toNanos();
+                    left > 0;
+                    left = end - parts.clock().nanos()) {
+                if (enabled.getAsBoolean() && states.values().stream().anyMatch(state -> state.pass != null)) {
+                    states.values().forEach(this::step);
+                } else {
+                    operation.sleep(Duration.ofNanos(left));
+                }
+            }
+        }
+    }
+
+    private void poll() {
+        long now = parts.clock().nanos();
+        try (View view = parts.views().open()) {
+            states.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
+            for (CollectionEntry series : view.catalog().all(CollectionTrait.TIME_SERIES)) {
+                State state = states.computeIfAbsent(series.ident(), _ -> new State(now));
+                Contents contents = new Contents(view.totals(series), view.highestNumber(series), series);
+                boolean worthwhile = contents.totals().documents() >= MIN_DOCUMENTS
+                        || view.store().isSealed(series.ident());
+                boolean changed = !contents.equals(state.sealed) || !series.isInSeriesOrder();
+                boolean due = now - state.earliestNanos >= (contents.equals(state.polled) ? 0 : MAX_DELAY.toNanos());
+                if (state.pass == null && worthwhile && changed && due) {
+                    state.pass = new SeriesSealer(parts, series, operation);
+                    state.sealed = contents;
+                } else if (!changed && due) {
+                    state.earliestNanos = now;
+                }
+                state.polled = contents;
+            }
+        }
+    }
+
+    private void step(State state) {
+        SeriesSealer pass = state.pass;
+        if (pass == null) {
+            return;
+        }
+        long began = parts.clock().nanos();
+        try {
+            if (!pass.step()) {
+                state.pass = null;
+                state.earliestNanos = began + pass.skipped() * DELAY_NANOS_PER_SKIPPED_ROW;
+            }
+        } catch (CommandException | StorageFailure e) {
+            operation.checkAlive();
+            state.pass = null;
+            state.sealed = null;
+            state.earliestNanos = began + MAX_DELAY.toNanos();
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_001_680,
+                    "Sealing of time series {namespace} failed and will be retried: {reason}",
+                    Objects.requireNonNull(state.polled).definition().namespace(),
+                    e.getMessage());
+        }
+        parts.background().pace(began, operation);
+    }
+}

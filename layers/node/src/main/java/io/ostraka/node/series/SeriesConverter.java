@@ -1,0 +1,126 @@
+package io.ostraka.node.series;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.NamespaceKind;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.RecordOrder;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import io.ostraka.storage.Seal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Moves the records of a time series from insertion order to series order, without oplog entries. The remaining records sort
+ * first, so no progress is stored.
+ */
+@NullMarked
+final class SeriesConverter {
+    private static final int STEP_DOCUMENTS = 1_000;
+    /** Writers queue behind a waiting step, so it gives way to a long transaction. */
+    private static final Duration LOCK_TIMEOUT = Duration.ofMillis(100);
+
+    private final WriteParts parts;
+
+    SeriesConverter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /** Commits one step. Returns false if the collection is gone, or if other work depends on its record IDs. */
+    boolean step(CollectionEntry series, Operation operation) {
+        try (View view = parts.views().open()) {
+            if (convertible(view, series).isEmpty()) {
+                return false;
+            }
+        }
+        Term term = parts.terms().current();
+        LockSet locks = term.locks()
+                .begin()
+                .limitCollectionWait(LOCK_TIMEOUT.toNanos())
+                .collections(parts.guard().rangeTaskCollections(), List.of(series.namespace()), operation);
+        boolean proposed = false;
+        try {
+            ChangeList changes = parts.unseenWrites().changes();
+            try (View view = parts.views().open()) {
+                convertible(view, series).ifPresent(entry -> plan(term, view, entry, changes));
+            }
+            proposed = true;
+            parts.proposer().propose(locks, changes, operation);
+            return true;
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    private Optional<CollectionEntry> convertible(View view, CollectionEntry series) {
+        return view.find(series.namespace())
+                .filter(entry -> entry.ident() == series.ident()
+                        && !entry.isInSeriesOrder()
+                        && NamespaceKind.of(entry.namespace()) != NamespaceKind.INTERNAL
+                        && entry.indexes().stream().allMatch(index -> index.isReady() && index.hasCurrentKeys())
+                        && parts.guard().rangeTaskCollections().stream()
+                                .flatMap(name -> view.find(name).stream())
+                                .noneMatch(tasks -> lists(view, tasks, entry)));
+    }
+
+    private static boolean lists(View view, CollectionEntry tasks, CollectionEntry series) {
+        BsonString name = new BsonString(series.namespace().toString());
+        try (Rows rows = view.records(tasks)) {
+            for (boolean found = rows.first(); found; found = rows.next()) {
+                RawDocument task = RawDocument.of(rows.value());
+                if (name.equals(task.get("ns")) || series.uuidValue().equals(task.get("uuid"))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private void plan(Term term, View view, CollectionEntry series, ChangeList changes) {
+        if (series.order().isEmpty()) {
+            // This turns off the record cache, which cannot tell the two kinds of IDs apart.
+            changes.seal(series, new Seal(new IndexStore(series.ident(), Family.RECORDS), List.of()));
+            changes.catalog(order(series, RecordOrder.Kind.CONVERTING));
+            return;
+        }
+        try (Rows rows = view.records(series)) {
+            int moved = 0;
+            for (boolean found = rows.first();
+                    found && moved < STEP_DOCUMENTS && changes.bytes() < WriteLimits.PROPOSAL_BYTES;
+                    found = rows.next(), moved++) {
+                RecordId id = RecordStore.recordId(rows.key());
+                if (id.hasOrderKey()) {
+                    break;
+                }
+                RawDocument document = RawDocument.of(rows.value());
+                List<DocumentKeys> keys = parts.indexer().keys(series, document);
+                changes.uncopy(series, id, document, keys);
+                changes.copy(series, term.nextRecord(series, document), document, keys);
+            }
+            if (moved == 0) {
+                changes.catalog(order(series, RecordOrder.Kind.SERIES));
+            }
+        }
+    }
+
+    private static CatalogChange order(CollectionEntry series, RecordOrder.Kind kind) {
+        return new CatalogChange.SetOrder(series.ident(), Optional.of(RecordOrder.ofSeries(series, kind)));
+    }
+}

@@ -1,0 +1,96 @@
+package io.ostraka.storage;
+
+import io.ostraka.storage.column.Block;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Moves loose rows of a collection or index into blocks, without changing what readers see. The first seal of an ident has no
+ * segments: it makes later deletions leave markers. See decision 80.
+ */
+@NullMarked
+public record Seal(IndexStore store, List<Segment> segments) {
+    /**
+     * Replaces adjacent blocks. No other block overlaps the loose keys {@code from} to {@code to}, inclusive.
+     *
+     * @param removed the last keys of the old blocks
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Segment(byte[] from, byte[] to, List<byte[]> removed, List<Block> added) {}
+
+    /** Returns about the size in the log. */
+    public int bytes() {
+        int bytes = 16;
+        for (Segment segment : segments) {
+            bytes += (segment.to().length + 8)
+                    * (2 + segment.removed().size() + segment.added().size());
+            bytes += segment.added().stream()
+                    .mapToInt(block -> block.encoded().length)
+                    .sum();
+        }
+        return bytes;
+    }
+
+    /**
+     * Writes the blocks, and removes the loose rows that they reproduce exactly. A row that was written after the seal was planned
+     * therefore stays. Returns the bytes of the removed rows.
+     */
+    public long apply(Batch batch, ReadView snapshot) {
+        if (segments.isEmpty()) {
+            snapshot.sealedIdents().add(store.ident());
+            batch.put(Family.META, SealedIdents.key(store.ident()), new byte[0]);
+            return 0;
+        }
+        Set<StoredKey> written = new HashSet<>();
+        batch.writes(store.family()).forEach(write -> written.add(new StoredKey(write.key())));
+        long bytes = 0;
+        try (Rows loose = snapshot.physicalRanges(store.family(), store.ident())) {
+            for (Segment segment : segments) {
+                segment.removed().forEach(key -> batch.delete(Family.INDEX, StoredBlocks.storedKey(key)));
+                segment.added()
+                        .forEach(block ->
+                                batch.put(Family.INDEX, StoredBlocks.storedKey(block.lastKey()), block.encoded()));
+                bytes += removeLoose(batch, loose, segment, written);
+            }
+        }
+        return bytes;
+    }
+
+    private long removeLoose(Batch batch, Rows loose, Segment segment, Set<StoredKey> written) {
+        Deque<Block> blocks = new ArrayDeque<>(segment.added());
+        byte[] end = Arrays.copyOf(segment.to(), segment.to().length + 1);
+        long bytes = 0;
+        int next = 0;
+        for (boolean found = loose.seekRange(segment.from(), end, false);
+                found && Keys.precedes(loose.key(), end, false);
+                found = loose.next()) {
+            byte[] key = loose.key();
+            while (!blocks.isEmpty() && Keys.precedes(blocks.getFirst().lastKey(), key, false)) {
+                blocks.removeFirst();
+                next = 0;
+            }
+            byte[] sealed = SealedIdents.deletionMarker();
+            if (!blocks.isEmpty()) {
+                Block block = blocks.getFirst();
+                boolean present = Arrays.equals(block.key(next), key);
+                if (!present) {
+                    next = block.rank(key, false);
+                    present = Arrays.equals(block.key(next), key);
+                }
+                if (present) {
+                    sealed = block.value(next++);
+                }
+            }
+            if (Arrays.equals(sealed, loose.value()) && (written.isEmpty() || !written.contains(new StoredKey(key)))) {
+                batch.deleteSealed(store.family(), key);
+                bytes += (long) key.length + sealed.length;
+            }
+        }
+        return bytes;
+    }
+}

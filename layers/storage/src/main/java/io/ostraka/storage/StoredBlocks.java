@@ -1,0 +1,108 @@
+package io.ostraka.storage;
+
+import io.ostraka.storage.column.Block;
+import io.ostraka.storage.column.RecentBlocks;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/** Finds the blocks of a collection or index. They do not overlap, and are stored under their last keys. Not thread-safe. */
+@NullMarked
+final class StoredBlocks implements AutoCloseable {
+    private static final RecentBlocks RECENT =
+            new RecentBlocks(Runtime.getRuntime().maxMemory() / 32);
+
+    private final ReadView view;
+    private final int ident;
+    private final Rows rows;
+    private final boolean shared;
+    private @Nullable Block current;
+    /** No block ends between this key and the current block, or after this key if there is no current block. */
+    private byte @Nullable [] gapStart;
+
+    /** Opens a cursor. A long scan should not be {@code shared}, because it would displace the blocks of point reads. */
+    StoredBlocks(ReadView view, int ident, boolean shared) {
+        this.view = view;
+        this.ident = ident;
+        this.shared = shared;
+        rows = view.physicalRanges(Family.INDEX, ident);
+    }
+
+    /** Returns a bound after an ident's loose keys and before its blocks. No KeyString starts with 0xFF. */
+    static byte[] start(int ident) {
+        return storedKey(Keys.ofInt(ident));
+    }
+
+    static byte[] storedKey(byte[] lastKey) {
+        return ByteBuffer.allocate(lastKey.length + 1)
+                .put(lastKey, 0, Integer.BYTES)
+                .put((byte) -1)
+                .put(lastKey, Integer.BYTES, lastKey.length - Integer.BYTES)
+                .array();
+    }
+
+    /** Moves to the first block that ends at or after a key. */
+    @Nullable
+    Block ceiling(byte[] key) {
+        if (gapStart == null
+                || Arrays.compareUnsigned(key, gapStart) < 0
+                || (current != null && Arrays.compareUnsigned(key, current.lastKey()) > 0)) {
+            load(rows.seekRange(storedKey(key), Keys.ofInt(ident + 1), false));
+            gapStart = gapStart != null && Arrays.compareUnsigned(gapStart, key) < 0 ? gapStart : key;
+        }
+        return current;
+    }
+
+    /** Moves to the last block that starts at or before a key. */
+    @Nullable
+    Block floor(byte[] key) {
+        Block next = ceiling(key);
+        return next != null && Arrays.compareUnsigned(next.firstKey(), key) <= 0 ? next : step(true);
+    }
+
+    /** Moves to an adjacent block. After the last block, it can only move backwards. */
+    @Nullable
+    Block step(boolean backwards) {
+        if (current == null) {
+            load(rows.last());
+        } else {
+            load(backwards ? rows.previous() : rows.next());
+        }
+        return current;
+    }
+
+    private void load(boolean found) {
+        current = found && rows.key()[Integer.BYTES] == -1 ? open() : null;
+        gapStart = current == null ? null : current.firstKey();
+    }
+
+    private Block open() {
+        byte[] lastKey = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
+        Keys.putInt(lastKey, 0, ident);
+        try {
+            Block block = Block.open(lastKey, rows.value());
+            return shared ? RECENT.share(block) : block;
+        } catch (IllegalArgumentException e) {
+            throw view.scanFailed(new RocksDBException(
+                    e.getMessage(), new Status(Status.Code.Corruption, Status.SubCode.None, e.getMessage())));
+        }
+    }
+
+    /** Returns the sealed value of a key, or null. */
+    byte @Nullable [] get(byte[] key) {
+        Block block = ceiling(key);
+        if (block == null) {
+            return null;
+        }
+        int row = block.rank(key, false);
+        return Arrays.equals(block.key(row), key) ? block.value(row) : null;
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}

@@ -1,0 +1,177 @@
+package io.ostraka.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.column.SeriesKeys;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.bson.BsonInt32;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class SealTest {
+    private final Random random = new Random(1);
+    private final NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+    private final List<byte[]> keys = new ArrayList<>();
+    private StorageResources resources;
+    private Engine engine;
+    private IndexStore store;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        resources = StorageResources.open(StorageLimits.DEFAULT);
+        engine = Engine.open(directory, resources);
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+        resources.close();
+    }
+
+    private void commit(BiConsumer<Batch, ReadView> writes) {
+        try (Batch batch = engine.batch();
+                ReadView view = engine.read()) {
+            writes.accept(batch, view);
+            engine.write(batch);
+        }
+    }
+
+    private void prepare(Family family) {
+        store = new IndexStore(7, family);
+        commit(new Seal(store, List.of())::apply);
+        commit((batch, view) -> write(batch, view, 400));
+    }
+
+    private byte[] anyKey() {
+        return keys.get(random.nextInt(keys.size()));
+    }
+
+    private void write(Batch batch, ReadView view, int count) {
+        for (int i = 0; i < count; i++) {
+            int time = keys.size() - (random.nextInt(20) == 0 ? random.nextInt(500) : 0);
+            RecordId id = SeriesKeys.id(new byte[] {(byte) (20 + random.nextInt(3))}, time, keys.size() + 1L);
+            keys.add(store.key(
+                    store.family() == Family.RECORDS
+                            ? id.orderKey()
+                            : KeyString.of(new BsonInt32(time)).bytes(),
+                    id));
+            byte[] key = random.nextInt(10) == 0 ? anyKey() : keys.getLast();
+            model.put(key, new RawBuilder().put("v", random.nextInt(3)).build().toByteArray());
+            batch.put(store.family(), key, model.get(key));
+            if (random.nextInt(10) == 0) {
+                key = anyKey();
+                model.remove(key);
+                batch.delete(view, store.family(), key);
+            }
+        }
+    }
+
+    private SealPlanner.Step plan(byte[] from) {
+        try (ReadView view = engine.read()) {
+            return SealPlanner.plan(view, store, from, random.nextBoolean());
+        }
+    }
+
+    private void sealAll() {
+        for (Optional<byte[]> next = Optional.of(store.start()); next.isPresent(); ) {
+            SealPlanner.Step step = plan(next.get());
+            commit(step.seal()::apply);
+            next = step.next();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RECORDS", "INDEX"})
+    void writesBetweenPlanningAndApplyingSurvive(Family family) {
+        prepare(family);
+        for (int round = 0; round < 12; round++) {
+            Seal seal = plan(store.start()).seal();
+            commit((batch, view) -> write(batch, view, random.nextInt(300)));
+            commit((batch, view) -> {
+                write(batch, view, 40);
+                seal.apply(batch, view);
+                keys.reversed().stream()
+                        .limit(400)
+                        .forEach(key -> assertThat(batch.get(view, family, key)).isEqualTo(model.get(key)));
+                write(batch, view, 40);
+            });
+            compareWithModel();
+        }
+        commit((batch, view) -> model.keySet().forEach(key -> batch.delete(view, family, key)));
+        sealAll();
+        try (ReadView view = engine.read();
+                Rows loose = view.physicalRows(family, 7);
+                Rows blocks = view.physicalRows(Family.INDEX, 7)) {
+            assertThat(loose.first() || blocks.first()).as("anything is left").isFalse();
+        }
+    }
+
+    private void compareWithModel() {
+        try (ReadView view = engine.read();
+                Rows rows = store.rows(view);
+                Rows ranges = store.ranges(view)) {
+            assertThat(rows.first()).isTrue();
+            assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(model.size() - 1);
+            byte[] at = null;
+            for (int i = 0; i < 300; i++) {
+                byte[] target = anyKey();
+                at = switch (random.nextInt(at == null ? 4 : 12)) {
+                    case 0 -> expect(rows, rows.seek(target), model.ceilingKey(target));
+                    case 1 -> expect(rows, rows.seekBack(target), model.floorKey(target));
+                    case 2 -> expect(rows, rows.first(), model.firstKey());
+                    case 3 -> expect(rows, rows.last(), model.lastKey());
+                    case 4, 5, 6, 7 -> expect(rows, rows.next(), model.higherKey(at));
+                    default -> expect(rows, rows.previous(), model.lowerKey(at));
+                };
+                expect(
+                        ranges,
+                        ranges.seekRange(target, Keys.after(target), random.nextBoolean()),
+                        model.containsKey(target) ? target : null);
+            }
+        }
+    }
+
+    private byte[] expect(Rows rows, boolean found, byte[] key) {
+        assertThat(found ? rows.key() : null).isEqualTo(key);
+        if (found) {
+            assertThat(rows.value()).isEqualTo(model.get(key));
+        }
+        return key;
+    }
+
+    @Test
+    void aDamagedBlockFailsTheRead() {
+        prepare(Family.RECORDS);
+        sealAll();
+        commit((batch, view) -> {
+            try (Rows blocks = view.physicalRows(Family.INDEX, 7)) {
+                assertThat(blocks.first()).isTrue();
+                byte[] value = blocks.value();
+                value[value.length / 2]++;
+                batch.put(Family.INDEX, blocks.key(), value);
+            }
+        });
+        try (ReadView view = engine.read()) {
+            assertThatThrownBy(() -> view.get(Family.RECORDS, model.firstKey()))
+                    .isInstanceOfSatisfying(
+                            StorageFailure.class,
+                            failure -> assertThat(failure.isDamage()).isTrue());
+        }
+    }
+}
