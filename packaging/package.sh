@@ -25,7 +25,8 @@ copy_program() {
 
 copy_licenses() {
   local jar directory id text
-  for jar in "$target"/dependency/{,backup/}*.jar; do
+  # The other jars of the AWS SDK have the same notices as s3.
+  for jar in "$target"/dependency/{,backup/{s3,third-party,tink,reactive}-}*.jar; do
     # Entry names are not compressed, so this saves starting a JVM for a jar without such a file.
     LC_ALL=C grep -aqiE 'LICEN[CS]E|NOTICE' "$jar" || continue
     directory=$stage/licenses/$(basename "$jar" .jar)
