@@ -143,7 +143,7 @@ public final class TrainingWorkload {
                 "{create: 'summaries', viewOn: '" + collections.getLast()
                         + "', pipeline: [{$project: {amount: 1, lines: {$size: '$lines'}}}]}");
         send(connection, "{create: 'series', timeseries: {timeField: 'at', metaField: 'source'}}");
-        // Fewer measurements would not be grouped from blocks of columns.
+        // Fewer measurements would not be sealed into blocks.
         send(
                 connection,
                 BsonDocument.parse("{insert: 'series', ordered: false}")

@@ -187,7 +187,7 @@ final class ColumnPlanner {
                 && !sorts
                 && limit == 0
                 && group.isPresent()
-                && new GroupFeeder(layout, group.get()).isSupported()) {
+                && new GroupFeeder(layout, group.get(), selection.context()).isSupported()) {
             return new PipelinePlan(
                     new PlanNode.ColumnScan(scan, group),
                     new Pipeline(rest.stages().subList(1, rest.stages().size())));

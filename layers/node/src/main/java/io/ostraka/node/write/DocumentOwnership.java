@@ -76,7 +76,7 @@ public enum DocumentOwnership {
 
     /** @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where it has none */
     public static Optional<byte[]> shardKey(CollectionEntry collection, RawDocument document) {
-        if (collection.ownership().isEmpty()) {
+        if (collection.ownership().isEmpty() && collection.hasLocators()) {
             // A collection keeps its layout when its shard leaves the cluster.
             collection.order().ifPresent(order -> order.keyOf(document));
         }

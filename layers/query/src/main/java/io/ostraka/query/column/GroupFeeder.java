@@ -4,9 +4,12 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.column.Column;
 import io.ostraka.core.column.ColumnBlock;
 import io.ostraka.query.accumulator.Accumulator;
+import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
+import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.group.GroupExecutor;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
@@ -37,17 +40,22 @@ public final class GroupFeeder {
     private final Stage.Group group;
     private final String timeField;
     private final Set<String> keyFields = new TreeSet<>();
+    /** The fields that the accumulators' expressions read. */
+    private final Set<String> operandFields = new TreeSet<>();
+
+    private final RunContext context;
     private final boolean supported;
     private final boolean unordered;
     /** The key does not change within a multiple of this interval; 0 if it does not truncate the time. */
     private long stepMillis;
 
-    public GroupFeeder(TimeSeries layout, Stage.Group group) {
+    public GroupFeeder(TimeSeries layout, Stage.Group group, RunContext context) {
         this.group = group;
+        this.context = context;
         timeField = layout.timeField();
         supported = group.part() != Stage.Group.Part.COMBINE
                 && analyze(group.id())
-                && group.fields().stream().allMatch(GroupFeeder::readsColumn);
+                && group.fields().stream().allMatch(this::accepts);
         unordered = group.fields().stream()
                 .allMatch(field -> UNORDERED.contains(field.kind().name()));
     }
@@ -74,11 +82,31 @@ public final class GroupFeeder {
         };
     }
 
-    private static boolean readsColumn(Stage.Accumulated field) {
+    private boolean accepts(Stage.Accumulated field) {
         String name = field.kind().name();
-        return (UNORDERED.contains(name) || name.equals("$first") || name.equals("$last"))
-                && (field.input() instanceof Expression.Literal
-                        || (field.input() instanceof Expression.Field(var path) && path.length() == 1));
+        return UNORDERED.contains(name)
+                ? isDirect(field.input()) || collectOperands(field.input())
+                : (name.equals("$first") || name.equals("$last")) && isDirect(field.input());
+    }
+
+    private static boolean isDirect(Expression input) {
+        return input instanceof Expression.Literal
+                || (input instanceof Expression.Field(var path) && path.length() == 1);
+    }
+
+    private boolean collectOperands(Expression input) {
+        return switch (input) {
+            case Expression.Literal _ -> true;
+            case Expression.Field(var path) -> {
+                operandFields.add(path.first());
+                yield true;
+            }
+            case Expression.Call call -> call.arguments().stream().allMatch(this::collectOperands);
+            case Expression.Conditional(var test, var then, var otherwise) ->
+                collectOperands(test) && collectOperands(then) && collectOperands(otherwise);
+            case Expression.FirstPresent(var parts) -> parts.stream().allMatch(this::collectOperands);
+            default -> false;
+        };
     }
 
     /** Adds the scan's current run. */
@@ -106,17 +134,19 @@ public final class GroupFeeder {
                 block.reader(name -> keyFields.contains(name) || (stepMillis > 0 && name.equals(timeField)));
         @Nullable Column[] inputs = new Column[group.fields().size()];
         for (int i = 0; i < inputs.length; i++) {
-            inputs[i] = group.fields().get(i).input() instanceof Expression.Field(var path)
+            inputs[i] = group.fields().get(i).input() instanceof Expression.Field(var path) && path.length() == 1
                     ? block.column(path.first())
                     : null;
         }
+        IntFunction<RawDocument> operands = block.reader(operandFields::contains);
         for (int next = 0, binEnd = 0; next < count; ) {
             int from = next;
             if (from == binEnd) {
                 binEnd = times == null ? count : endOfBin(times, rows, from, count);
             }
             int to = endOfEqual(varying, rows, from, binEnd);
-            groups.accumulate(keys.apply(rows[from]), accumulators -> add(accumulators, inputs, rows, from, to));
+            groups.accumulate(
+                    keys.apply(rows[from]), accumulators -> add(accumulators, inputs, operands, rows, from, to));
             next = to;
         }
     }
@@ -161,13 +191,25 @@ public final class GroupFeeder {
         return end;
     }
 
-    private void add(Accumulator[] accumulators, @Nullable Column[] inputs, int[] rows, int from, int to) {
+    private void add(
+            Accumulator[] accumulators,
+            @Nullable Column[] inputs,
+            IntFunction<RawDocument> operands,
+            int[] rows,
+            int from,
+            int to) {
         for (int i = 0; i < accumulators.length; i++) {
             Stage.Accumulated field = group.fields().get(i);
             Column column = inputs[i];
             BsonValue constant = field.input() instanceof Expression.Literal(var value) ? value : Values.MISSING;
             if (column != null) {
                 accumulators[i].addRows(column, rows, from, to);
+            } else if (!isDirect(field.input())) {
+                for (int at = from; at < to; at++) {
+                    context.interruption().check();
+                    accumulators[i].add(
+                            Evaluator.evaluate(field.input(), new Scope(operands.apply(rows[at]), context)));
+                }
             } else if (constant.equals(ONE)
                     && (field.kind().name().equals("$sum")
                             || field.kind().name().equals("$count"))) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ColumnScanning extends Operator {
     private final PlanNode.ColumnScan plan;
     private final Source source;
+    private final RunContext context;
     private final SeriesScan scan;
     private final @Nullable GroupExecutor groups;
     private @Nullable Iterator<RawDocument> results;
@@ -27,6 +28,7 @@ final class ColumnScanning extends Operator {
         super(List.of());
         this.plan = plan;
         this.source = source;
+        this.context = context;
         groups = plan.group().map(group -> new GroupExecutor(group, context)).orElse(null);
         scan = new SeriesScan(plan.query(), () -> source.blocks(plan.query().index()), context, counters::addDocuments);
     }
@@ -56,7 +58,7 @@ final class ColumnScanning extends Operator {
     private @Nullable Row nextGroup(GroupExecutor executor) {
         if (results == null) {
             GroupFeeder feeder =
-                    new GroupFeeder(plan.query().layout(), plan.group().orElseThrow());
+                    new GroupFeeder(plan.query().layout(), plan.group().orElseThrow(), context);
             while (nextRun()) {
                 feeder.feed(scan, count, executor);
             }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -78,6 +79,7 @@ $expr: {$gt: ['$v', '$n']}
 {$group: {_id: '$m.r', t: {$bottom: {sortBy: {t: -1}, output: '$t'}}}}, {$sort: {_id: 1}}
 {$group: {_id: {s: '$s', r: '$m.r'}, a: {$sum: '$v'}, b: {$max: '$v'}, c: {$min: '$v'}, d: {$avg: '$n'}}}, {$sort: {_id: 1}}
 {$group: {_id: {$dateTrunc: {date: '$t', unit: 'second', binSize: 35}}, n: {$sum: 1}}}, {$sort: {_id: 1}}
+{$group: {_id: '$m.r', a: {$max: '$v.a'}, b: {$sum: {$cond: [{$gt: ['$v', '$n']}, '$n', 0]}}}}, {$sort: {_id: 1}}
 {$group: {_id: {$type: '$v'}, n: {$sum: {$add: ['$n', 1]}}}}, {$sort: {_id: 1}}
 """;
 
@@ -284,5 +286,24 @@ $expr: {$gt: ['$v', '$n']}
         admin.run("{reshardCollection: 'series.sealed', key: {'m.r': 1}, numInitialChunks: 2}");
         seal();
         compare();
+    }
+
+    @Tag("long")
+    @Test
+    void measurementsChangeTheirTimeDuringMigrations() {
+        insert(600);
+        Admin admin = new Admin(client);
+        database.getCollection("sealed").createIndex(Document.parse("{'m.r': 1}"));
+        admin.run("{shardCollection: 'series.sealed', key: {'m.r': 1}}");
+        for (String shard : List.of("shard1", "shard0")) {
+            seal();
+            CompletableFuture<Void> migration = CompletableFuture.runAsync(() -> admin.run(
+                    "{moveChunk: 'series.sealed', find: {'m.r': 'a'}, _waitForDelete: true, to: '" + shard + "'}"));
+            while (!migration.isDone()) {
+                both(fill("update: NAME, updates: [{q: {_id: NUMBER}, u: {$set: {t: TIME}}}]"));
+            }
+            migration.join();
+            compare();
+        }
     }
 }

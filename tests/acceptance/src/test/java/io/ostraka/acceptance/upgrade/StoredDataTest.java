@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.IndexOptions;
@@ -157,6 +158,7 @@ class StoredDataTest {
                     MongoClient client = MongoClients.create(cluster.connectionString())) {
                 if (format == DataFormat.LATEST) {
                     new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+                    convertTimeSeries(cluster);
                 }
                 Format6Data.verify(client.getDatabase("old"));
             }
@@ -364,6 +366,21 @@ class StoredDataTest {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
                 Files.copy(zip, file);
+            }
+        }
+    }
+
+    private static void convertTimeSeries(EmbeddedCluster cluster) {
+        for (int shard = 0; shard < cluster.shards(); shard++) {
+            try (MongoClient client = MongoClients.create(cluster.shardConnectionString(shard))) {
+                MongoDatabase database = client.getDatabase("old");
+                for (Document series : database.listCollections().filter(new Document("type", "timeseries"))) {
+                    database.runCommand(new Document("compact", series.get("name")));
+                    assertThat(database.runCommand(new Document("collStats", series.get("name"))))
+                            .containsKey("recordOrder");
+                    assertThat(database.runCommand(new Document("validate", series.get("name"))))
+                            .containsEntry("valid", true);
+                }
             }
         }
     }

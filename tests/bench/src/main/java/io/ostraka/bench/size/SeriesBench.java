@@ -27,7 +27,20 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class SeriesBench {
     private static final Map<String, String> DEFAULTS = Map.of(
-            "measurements", "500000", "hosts", "200", "series", "100000", "seed", "1", "millis", "300", "files", "");
+            "measurements",
+            "500000",
+            "hosts",
+            "200",
+            "series",
+            "100000",
+            "seed",
+            "1",
+            "millis",
+            "200",
+            "warmUp",
+            "20",
+            "files",
+            "");
     private static final int BATCH = 5_000;
     /** Longer than the interval at which a member looks for space to free. */
     private static final int SETTLE_MILLIS = 35_000;
@@ -81,6 +94,9 @@ public final class SeriesBench {
     private void compare() throws IOException {
         int count = number("measurements");
         SizeBench.print("Figures are Ostraka's, then MongoDB's. CPU time includes sealing.");
+        load(SeriesData.counters("warm-up", count / 2, number("hosts")));
+        dashboards.clear();
+        counts.clear();
         load(SeriesData.counters("counters", count, number("hosts")));
         load(SeriesData.sensors(count, number("hosts")));
         load(SeriesData.requests(count, number("hosts")));
@@ -103,6 +119,8 @@ public final class SeriesBench {
         dashboards.forEach((name, panels) -> panels.forEach(panel -> Check.that(
                 Dashboard.agree(answer(ours, name, panel), answer(theirs, name, panel)),
                 "both servers agree on " + name + " " + panel)));
+        warmUp(ours);
+        warmUp(theirs);
         List<Double> ratios = new ArrayList<>();
         dashboards.forEach((name, panels) -> panels.forEach(panel -> {
             double own = millis(ours, name, panel);
@@ -115,6 +133,16 @@ public final class SeriesBench {
                 ratios.size(),
                 Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
                 Collections.min(ratios));
+    }
+
+    private void warmUp(Server server) {
+        long start = System.nanoTime();
+        while (SizeBench.secondsSince(start) < number("warmUp")) {
+            dashboards.forEach((name, panels) -> panels.forEach(panel -> {
+                var _ = answer(server, name, panel);
+            }));
+        }
+        server.awaitIdle();
     }
 
     private void load(SeriesData data) {
