@@ -106,7 +106,7 @@ public final class SeriesBench {
             load(SeriesData.weather(Path.of(files), count));
         }
         if (number("series") > 0) {
-            load(SeriesData.counters("many", count, number("series")));
+            load(SeriesData.counters("many", 2 * number("series"), number("series")));
             dashboards.remove("many");
         }
         ours.admin("{fsync: 1}");
