@@ -13,7 +13,7 @@ dist=${1:-$root/dist}
 copy_program() {
   bash packaging/assemble.sh "$stage" "$target/dependency"
   mkdir "$stage/examples"
-  cp -R packaging/prometheus packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
+  cp -R packaging/{grafana,helm,prometheus,systemd} docs ./*.md LICENSE NOTICE "$stage"
   cp examples/*.js "$stage/examples"
   write_sbom
   # Copies, because Windows does not unpack links. The launchers choose the command by their own name.

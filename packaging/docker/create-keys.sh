@@ -1,10 +1,12 @@
 #!/bin/sh
-# Creates the member key, a certificate authority and the servers' certificate in a directory, once.
+# Writes the root password to a directory and, once, the member key, a certificate authority and the servers' certificate.
 set -eu
 cd "$1"
+umask 077
+printf '%s' "$OSTRAKA_ROOT_PASSWORD" > root-password
+chown 10001 root-password
 if [ -e ca.pem ]; then exit 0; fi
 
-umask 077
 openssl rand -base64 756 > cluster.key
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 825 -subj '/CN=Ostraka CA' \
   -keyout ca.key -out ca.new -addext keyUsage=critical,keyCertSign

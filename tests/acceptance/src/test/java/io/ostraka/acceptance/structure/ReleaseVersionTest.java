@@ -11,5 +11,8 @@ class ReleaseVersionTest {
     void mavenAndTheImageUseTheVersionOfTheProgram() {
         assertThat(Path.of("../../pom.xml")).content().contains("<revision>" + Version.PROGRAM + "</revision>");
         assertThat(Path.of("../../packaging/docker/Dockerfile")).content().contains("VERSION=" + Version.PROGRAM);
+        assertThat(Path.of("../../packaging/helm/ostraka/Chart.yaml"))
+                .content()
+                .contains("appVersion: " + Version.PROGRAM);
     }
 }

@@ -1,0 +1,6 @@
+apiVersion: v2
+name: ostraka
+description: A sharded Ostraka cluster
+version: 0.4.0
+appVersion: 0.4.0
+kubeVersion: ">=1.27.0-0"

@@ -1,0 +1,74 @@
+{{- define "ostraka.labels" -}}
+app.kubernetes.io/name: ostraka
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "ostraka.domain" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The addresses of a StatefulSet. Takes (list ROOT NAME MEMBERS). */}}
+{{- define "ostraka.hosts" -}}
+{{- $root := index . 0 }}
+{{- range $i := until (int (index . 2)) }}
+{{- if $i }},{{ end }}{{ $root.Release.Name }}-{{ index $ 1 }}-{{ $i }}.{{ include "ostraka.domain" $root }}:27017
+{{- end }}
+{{- end }}
+
+{{- define "ostraka.configServers" -}}
+config/{{ include "ostraka.hosts" (list . "config" .Values.config.members) }}
+{{- end }}
+
+{{- define "ostraka.routers" -}}
+{{ include "ostraka.hosts" (list . "router" .Values.router.members) }}
+{{- end }}
+
+{{- define "ostraka.pod" -}}
+enableServiceLinks: false
+imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{- define "ostraka.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* A restarted pod has a new address, and Java would cache the old one for 30 seconds. */}}
+{{- define "ostraka.env" -}}
+{{- $dns := printf "-Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 %s" (get .Values.env "JDK_JAVA_OPTIONS") }}
+{{- range $name, $value := merge (dict "JDK_JAVA_OPTIONS" (trim $dns)) .Values.env }}
+- {name: {{ quote $name }}, value: {{ quote $value }}}
+{{- end }}
+{{- end }}
+
+{{- define "ostraka.mounts" -}}
+- {name: tmp, mountPath: /tmp}
+- {name: settings, mountPath: /etc/ostraka, readOnly: true}
+- {name: secret, mountPath: /secret, readOnly: true}
+{{- if .Values.tlsSecret }}
+- {name: tls, mountPath: /tls, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{/* Takes (list ROOT SECRET). */}}
+{{- define "ostraka.volumes" -}}
+{{- $root := index . 0 -}}
+- {name: tmp, emptyDir: {}}
+- {name: settings, configMap: {name: {{ $root.Release.Name }}}}
+- {name: secret, secret: {secretName: {{ index . 1 | quote }}, defaultMode: 0440}}
+{{- with $root.Values.tlsSecret }}
+- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+{{- end }}
+{{- end }}

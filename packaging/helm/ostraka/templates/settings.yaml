@@ -1,0 +1,36 @@
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,39}$" .Release.Name) }}
+{{- fail "The release name must start with a letter, and have at most 40 letters, digits and hyphens." }}
+{{- end }}
+{{- $fixed := printf "TLS=%t clusterDomain=%s" (not (empty .Values.tlsSecret)) .Values.clusterDomain }}
+{{- range $role := list "config" "shard" }}
+{{- range $key := list "members" "storage" "storageClass" }}
+{{- $fixed = printf "%s %s.%s=%v" $fixed $role $key (index $.Values $role $key) }}
+{{- end }}
+{{- end }}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name | dig "data" "fixed-values" $fixed }}
+{{- if ne $installed $fixed }}
+{{- fail (printf "These values cannot change after the installation: %s" $installed) }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "ostraka.labels" . | nindent 4 }}
+data:
+  fixed-values: {{ quote $fixed }}
+  server.conf: |
+    net:
+      port: 27017
+      http: {port: 28017}
+      {{- if .Values.tlsSecret }}
+      tls:
+        mode: requireTLS
+        certificateKeyFile: /tmp/server.pem
+        CAFile: /tls/ca.crt
+        allowConnectionsWithoutCertificates: true
+      {{- end }}
+    security:
+      keyFile: /tmp/keyfile
+    setParameter:
+      enableLocalhostAuthBypass: false
+  {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}

@@ -1,0 +1,73 @@
+image:
+  # Required: where you pushed the image of packaging/docker/Dockerfile.
+  repository: ""
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullSecrets: []
+
+# Required: a Secret with the keys keyfile and root-password.
+secret: ""
+# A Secret with tls.crt, tls.key and ca.crt. TLS cannot be switched on or off after the installation.
+tlsSecret: ""
+
+# Raising this adds shards. Lowering it drains the last ones, and keeps their volumes.
+shards: 2
+# For example {shard0: [eu], shard1: [us]}. The chart never removes a shard from a zone.
+zones: {}
+
+# The members and storage of a replica set cannot change after the installation.
+config:
+  members: 3
+  storage: 10Gi
+  storageClass: ""
+  resources: {requests: {cpu: 500m}, limits: {memory: 2Gi}}
+  extraArgs: []
+shard:
+  members: 3
+  storage: 100Gi
+  storageClass: ""
+  resources: {requests: {cpu: "1"}, limits: {memory: 4Gi}}
+  extraArgs: []
+router:
+  members: 2
+  resources: {requests: {cpu: 500m}, limits: {memory: 2Gi}}
+  extraArgs: []
+jobResources: {requests: {cpu: 100m}, limits: {memory: 1Gi}}
+
+# Keeps the members of a replica set apart. If it is not required, it is preferred.
+antiAffinity: {required: true, topologyKey: kubernetes.io/hostname}
+nodeSelector: {}
+tolerations: []
+# A change restarts the servers in order, for example to load a renewed certificate.
+podAnnotations: {}
+# Environment variables of all containers.
+env: {}
+clusterDomain: cluster.local
+
+# One address for clients with loadBalanced=true. The balancer in front of it must send the PROXY protocol.
+loadBalancer:
+  enabled: false
+  type: ClusterIP
+  annotations: {}
+
+backup:
+  # A cron schedule, which enables backups.
+  schedule: ""
+  # A Secret with the username and password of a user in admin with the role backup.
+  # For S3, add AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  secret: ""
+  # Either s3://bucket/prefix, with the URL of the store unless it is AWS,
+  to: ""
+  endpoint: ""
+  # or an existing PersistentVolumeClaim.
+  claim: ""
+  # Encrypts with the Secret's key encryption-key, from `openssl rand -base64 32`.
+  encrypt: false
+  keep: 7
+
+serviceMonitor:
+  enabled: false
+  # A Secret with the username and password of a user in admin with the role clusterMonitor.
+  # Create the user through a router and on each shard.
+  secret: ""
+  labels: {}
