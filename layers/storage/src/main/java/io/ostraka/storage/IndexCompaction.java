@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 /**
  * Adapts the compaction of indexes to the workload. Each seek visits every level 0 file, but each merge of those small
  * files rewrites the level below. Many files are therefore kept during a bulk load, and none after it. That final merge
- * includes the records, which compress best in the last level. Thread-safe.
+ * includes the records, which compress best in the last level, unless they are still being updated. Thread-safe.
  */
 @NullMarked
 final class IndexCompaction {
@@ -25,12 +25,15 @@ final class IndexCompaction {
     private static final long LARGE_BURST = 1_000_000;
 
     private static final long IDLE_WRITES = 200;
+    static final int IDLE_BYTES = 256 << 10;
     private static final long BULK_WRITES = 10_000;
 
     private final AtomicLong recent = new AtomicLong();
+    private final AtomicLong recentBytes = new AtomicLong();
     private final LongAdder seeks = new LongAdder();
     private long unmerged;
     private boolean flushing;
+    private boolean mergingRecords;
     private int trigger = LEVEL_0_FILES;
     // Both lose a quarter at each check.
     private long writeRate;
@@ -40,7 +43,8 @@ final class IndexCompaction {
         seeks.increment();
     }
 
-    void wrote(int indexEntries) {
+    void wrote(int indexEntries, long batchBytes) {
+        recentBytes.addAndGet(batchBytes);
         recent.addAndGet(indexEntries);
     }
 
@@ -52,6 +56,8 @@ final class IndexCompaction {
         writeRate = writeRate * 3 / 4 + written;
         seekRate = seekRate * 3 / 4 + seeks.sumThenReset();
         boolean idle = written <= IDLE_WRITES;
+        // Updates of unindexed fields fill memtables without writing index entries.
+        boolean recordsIdle = recentBytes.getAndSet(0) <= IDLE_BYTES;
         if (idle
                 && unmerged >= MIN_BURST
                 && unmerged
@@ -68,24 +74,33 @@ final class IndexCompaction {
             flushing = store.database().getLongProperty(index, "rocksdb.num-immutable-mem-table") > 0;
             if (!flushing) {
                 setTrigger(store, 1);
+                setMergingRecords(store, recordsIdle);
             }
         } else if (!idle && writeRate > Math.max(BULK_WRITES, 2 * seekRate)) {
             setTrigger(store, BULK_LEVEL_0_FILES);
         } else if (trigger == 1 ? !idle || isMerged(store) : seekRate > writeRate) {
             setTrigger(store, LEVEL_0_FILES);
         }
+        if (trigger != 1 || !recordsIdle) {
+            setMergingRecords(store, false);
+        }
     }
 
-    private static boolean isMerged(StoreHandles store) throws RocksDBException {
+    private void setMergingRecords(StoreHandles store, boolean wanted) throws RocksDBException {
+        if (mergingRecords != wanted) {
+            setTrigger(store, Family.RECORDS, wanted ? 1 : RECORD_LEVEL_0_FILES);
+            mergingRecords = wanted;
+        }
+    }
+
+    private boolean isMerged(StoreHandles store) throws RocksDBException {
         return LevelSize.of(store, Family.INDEX).getFirst().files() == 0
-                && LevelSize.of(store, Family.RECORDS).getFirst().files() == 0;
+                && (!mergingRecords
+                        || LevelSize.of(store, Family.RECORDS).getFirst().files() == 0);
     }
 
     private void setTrigger(StoreHandles store, int wanted) throws RocksDBException {
         if (trigger != wanted) {
-            if (trigger == 1 || wanted == 1) {
-                setTrigger(store, Family.RECORDS, wanted == 1 ? 1 : RECORD_LEVEL_0_FILES);
-            }
             setTrigger(store, Family.INDEX, wanted);
             trigger = wanted;
         }

@@ -66,7 +66,7 @@ record StoreHandles(
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
             database.write(how, encoded);
             written = true;
-            indexCompaction.wrote(batch.writes(Family.INDEX).size());
+            indexCompaction.wrote(batch.writes(Family.INDEX).size(), batch.sizeBytes());
             return database.getLatestSequenceNumber();
         } finally {
             // After a failure, a new snapshot would show an ingested file without its batch.

@@ -8,9 +8,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.key.RecordId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
@@ -268,14 +270,41 @@ class EngineTest {
         assertThat(Thread.activeCount()).isEqualTo(before);
     }
 
-    @Test
-    void indexEntriesAreFlushedOnceABurstHasEnded() {
+    private void writeIndexBurst() {
         try (Batch batch = engine.batch()) {
             for (int id = 1; id <= IndexCompaction.MIN_BURST; id++) {
                 new IndexStore(8).put(batch, Keys.ofInt(id), RecordId.of(id), new byte[0]);
             }
             engine.write(batch);
         }
+    }
+
+    private String recordCompactionTrigger() throws IOException {
+        return Files.readAllLines(Collections.max(Directories.list(folder.resolve("db"), "OPTIONS-\\d+"))).stream()
+                .dropWhile(line -> !line.equals("[CFOptions \"records\"]"))
+                .filter(line -> line.contains("level0_file_num_compaction_trigger"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void recordsAreMergedAfterABurstOnlyIfTheyAreIdle() throws IOException {
+        for (boolean updated : List.of(false, true)) {
+            writeIndexBurst();
+            engine.flush();
+            engine.tuneCompaction();
+            engine.tuneCompaction();
+            if (updated) {
+                put(new RecordStore(7), 1, "x".repeat(2 * IndexCompaction.IDLE_BYTES));
+            }
+            engine.tuneCompaction();
+            assertThat(recordCompactionTrigger()).endsWith("=" + (updated ? IndexCompaction.RECORD_LEVEL_0_FILES : 1));
+        }
+    }
+
+    @Test
+    void indexEntriesAreFlushedOnceABurstHasEnded() {
+        writeIndexBurst();
         engine.tuneCompaction();
         assertThat(engine.property("num-entries-active-mem-table")).isEqualTo(IndexCompaction.MIN_BURST);
         engine.tuneCompaction();
