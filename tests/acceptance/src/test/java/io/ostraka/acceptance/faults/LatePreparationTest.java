@@ -19,6 +19,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -132,6 +135,44 @@ class LatePreparationTest {
                 try (MongoClient direct = ClusterByHand.direct(recipient)) {
                     assertThat(direct.getDatabase("late").listCollectionNames()).isEmpty();
                 }
+            }
+        }
+    }
+
+    @Test
+    void aSecondMigrationKeepsTheIndexesOfARunningOne(@TempDir Path directory) throws IOException {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                ServerSocket silentDonor = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
+            cluster.shard("a", 1);
+            cluster.shard("b", 1);
+            String recipient = cluster.members("b").getFirst();
+            try (MongoClient client = cluster.client();
+                    MongoClient direct = ClusterByHand.direct(recipient)) {
+                Admin admin = new Admin(client);
+                admin.run("{enableSharding: 'late', primaryShard: 'a'}");
+                admin.run("{shardCollection: 'late.things', key: {_id: 1}}");
+                Document collection = admin.config("collections")
+                        .find(new Document("_id", "late.things"))
+                        .first();
+
+                for (String bound : List.of("min", "max")) {
+                    Document index = new Document("key", new Document(bound, 1)).append("name", bound);
+                    Document receive = new Document("_shardsvrReceive", "late.things")
+                            .append("plan", planOfAll(collection, "a", "b").append(bound, FIRST))
+                            .append("from", "127.0.0.1:" + silentDonor.getLocalPort())
+                            .append("t0", 1L)
+                            .append("key", FIRST)
+                            .append("options", new Document())
+                            .append("indexes", List.of(index));
+                    ask(
+                            cluster,
+                            recipient,
+                            receive.toJson(client.getCodecRegistry().get(Document.class)));
+                }
+
+                assertThat(direct.getDatabase("late").getCollection("things").listIndexes())
+                        .extracting(index -> index.getString("name"))
+                        .containsExactly("_id_", "min", "max");
             }
         }
     }
