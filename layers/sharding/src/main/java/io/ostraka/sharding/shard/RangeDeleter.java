@@ -51,7 +51,7 @@ public final class RangeDeleter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RangeDeleter.class);
     /** Larger batches share a disk sync, but clients' writes wait while one is applied. */
- private static final int IDLE_BATCH_FACTOR = 5;
+    private static final int IDLE_BATCH_FACTOR = 5;
 
     private static final long DELAY_STEP_MILLIS = 5;
     private static final long CALL_MILLIS = 60_000;
