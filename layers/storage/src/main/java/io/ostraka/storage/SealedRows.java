@@ -20,7 +20,6 @@ final class SealedRows implements Rows {
     /** No loose row lies between this key and {@link #looseKey}, so a seek there need not cross RocksDB's tombstones again. */
     private byte @Nullable [] looseGap;
 
-    private @Nullable Block block;
     private int row;
     private byte[] key;
     /** Null if the current row is sealed. */
@@ -79,7 +78,7 @@ final class SealedRows implements Rows {
             looseGap = target;
         }
         backwards = back;
-        block = back ? blocks.floor(target) : blocks.ceiling(target);
+        Block block = back ? blocks.floor(target) : blocks.ceiling(target);
         row = block == null ? 0 : block.rank(target, back) - (back ? 1 : 0);
         return settle();
     }
@@ -115,6 +114,7 @@ final class SealedRows implements Rows {
 
     private void passSealed(int rows) {
         row += backwards ? -rows : rows;
+        Block block = blocks.current();
         if (block != null && (row < 0 || row >= block.rows())) {
             block = blocks.step(backwards);
             row = backwards && block != null ? block.rows() - 1 : 0;
@@ -125,6 +125,7 @@ final class SealedRows implements Rows {
     private boolean settle() {
         while (true) {
             looseValue = null;
+            Block block = blocks.current();
             byte[] sealedKey = block == null ? null : block.key(row);
             boolean sealed = looseKey == null || (sealedKey != null && Keys.precedes(sealedKey, looseKey, backwards));
             byte[] nearest = sealed ? sealedKey : looseKey;
@@ -152,7 +153,7 @@ final class SealedRows implements Rows {
     /** Returns the current row's block, or null if it is loose. */
     @Nullable
     Block block() {
-        return looseValue == null ? block : null;
+        return looseValue == null ? blocks.current() : null;
     }
 
     int row() {
@@ -197,7 +198,9 @@ final class SealedRows implements Rows {
 
     @Override
     public byte[] value() {
-        return looseValue != null ? looseValue : Objects.requireNonNull(block).value(row);
+        return looseValue != null
+                ? looseValue
+                : Objects.requireNonNull(blocks.current()).value(row);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import io.ostraka.storage.column.Block;
 import io.ostraka.storage.column.RecentBlocks;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -19,9 +20,12 @@ final class StoredBlocks implements AutoCloseable {
     private final int ident;
     private final Rows rows;
     private final boolean shared;
-    private @Nullable Block current;
+    /** Weak, because a decoded block can take megabytes, and any number of cursors can be open. */
+    private @Nullable WeakReference<Block> opened;
     /** No block ends between this key and the current block, or after this key if there is no current block. */
     private byte @Nullable [] gapStart;
+
+    private byte[] lastKey = {};
 
     /** Opens a cursor. A long scan should not be {@code shared}, because it would displace the blocks of point reads. */
     StoredBlocks(ReadView view, int ident, boolean shared) {
@@ -49,11 +53,11 @@ final class StoredBlocks implements AutoCloseable {
     Block ceiling(byte[] key) {
         if (gapStart == null
                 || Arrays.compareUnsigned(key, gapStart) < 0
-                || (current != null && Arrays.compareUnsigned(key, current.lastKey()) > 0)) {
+                || (opened != null && Arrays.compareUnsigned(key, lastKey) > 0)) {
             load(rows.seekRange(storedKey(key), Keys.ofInt(ident + 1), false));
             gapStart = gapStart != null && Arrays.compareUnsigned(gapStart, key) < 0 ? gapStart : key;
         }
-        return current;
+        return current();
     }
 
     /** Moves to the last block that starts at or before a key. */
@@ -66,25 +70,37 @@ final class StoredBlocks implements AutoCloseable {
     /** Moves to an adjacent block. After the last block, it can only move backwards. */
     @Nullable
     Block step(boolean backwards) {
-        if (current == null) {
+        if (opened == null) {
             load(rows.last());
         } else {
             load(backwards ? rows.previous() : rows.next());
         }
-        return current;
+        return current();
+    }
+
+    /** Returns the block at the cursor, and reads it again if it was garbage collected. */
+    @Nullable
+    Block current() {
+        if (opened == null) {
+            return null;
+        }
+        Block block = opened.get();
+        return block != null ? block : open();
     }
 
     private void load(boolean found) {
-        current = found && rows.key()[Integer.BYTES] == -1 ? open() : null;
-        gapStart = current == null ? null : current.firstKey();
+        opened = null;
+        gapStart = found && rows.key()[Integer.BYTES] == -1 ? open().firstKey() : null;
     }
 
     private Block open() {
-        byte[] lastKey = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
+        lastKey = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
         Keys.putInt(lastKey, 0, ident);
         try {
             Block block = Block.open(lastKey, rows.value());
-            return shared ? RECENT.share(block) : block;
+            block = shared ? RECENT.share(block) : block;
+            opened = new WeakReference<>(block);
+            return block;
         } catch (IllegalArgumentException e) {
             throw view.scanFailed(new RocksDBException(
                     e.getMessage(), new Status(Status.Code.Corruption, Status.SubCode.None, e.getMessage())));

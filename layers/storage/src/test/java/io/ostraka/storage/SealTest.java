@@ -7,11 +7,13 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.column.SeriesKeys;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -153,6 +155,23 @@ class SealTest {
             assertThat(rows.value()).isEqualTo(model.get(key));
         }
         return key;
+    }
+
+    @Test
+    void anOpenCursorDoesNotRetainItsBlock() {
+        prepare(Family.RECORDS);
+        sealAll();
+        try (ReadView view = engine.read();
+                SeriesCursor cursor = new SeriesCursor(view, 7)) {
+            assertThat(cursor.seek(new byte[0], false)).isTrue();
+            WeakReference<Object> block = new WeakReference<>(Objects.requireNonNull(cursor.block()));
+            System.gc();
+            assertThat(block.get()).isNull();
+            for (byte[] value : model.values()) {
+                assertThat(cursor.document().toByteArray()).isEqualTo(value);
+                var _ = cursor.advance(1);
+            }
+        }
     }
 
     @Test

@@ -20,4 +20,7 @@ public interface ColumnBlock {
 
     /** Returns a reader of rows that decodes only the selected top-level fields. The reader is not thread-safe. */
     IntFunction<RawDocument> reader(Predicate<String> fields);
+
+    /** Estimates the heap that the block takes once all its columns are decoded. */
+    int heapBytes();
 }

@@ -71,7 +71,14 @@ public final class SeriesScan implements AutoCloseable {
                 }
             }
         }
+        block = null;
+        reader = null;
         return 0;
+    }
+
+    /** Estimates the heap that the current run holds. */
+    public int heldBytes() {
+        return block == null ? 0 : block.heapBytes();
     }
 
     /** Selects the matches from the current record, or seeks to where the next can be. */
@@ -187,6 +194,8 @@ public final class SeriesScan implements AutoCloseable {
 
     @Override
     public void close() {
+        block = null;
+        reader = null;
         cursor.close();
     }
 }

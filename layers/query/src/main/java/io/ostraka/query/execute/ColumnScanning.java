@@ -6,6 +6,7 @@ import io.ostraka.query.column.GroupFeeder;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.query.group.GroupExecutor;
 import io.ostraka.query.plan.PlanNode;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +20,7 @@ final class ColumnScanning extends Operator {
     private final Source source;
     private final RunContext context;
     private final SeriesScan scan;
+    private final OperatorMemory memory;
     private final @Nullable GroupExecutor groups;
     private @Nullable Iterator<RawDocument> results;
     private int position;
@@ -29,6 +31,7 @@ final class ColumnScanning extends Operator {
         this.plan = plan;
         this.source = source;
         this.context = context;
+        memory = new OperatorMemory("A time series scan", context);
         groups = plan.group().map(group -> new GroupExecutor(group, context)).orElse(null);
         scan = new SeriesScan(plan.query(), () -> source.blocks(plan.query().index()), context, counters::addDocuments);
     }
@@ -37,6 +40,7 @@ final class ColumnScanning extends Operator {
         boolean first = count == 0;
         position = 0;
         count = scan.next();
+        memory.hold(scan.heldBytes());
         if (first && count > 0) {
             source.firstMatch(scan.id(0));
         }
@@ -84,6 +88,7 @@ final class ColumnScanning extends Operator {
     @Override
     public void close() {
         scan.close();
+        memory.close();
         if (groups != null) {
             groups.close();
         }
