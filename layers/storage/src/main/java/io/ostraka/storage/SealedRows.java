@@ -69,7 +69,14 @@ final class SealedRows implements Rows {
         return position(looseGap, back);
     }
 
-    private boolean position(byte[] target, boolean back) {
+    /** Returns the nearest key of a loose row or of a block's last row. A seek must follow. */
+    byte @Nullable [] peek(byte[] target, boolean back) {
+        positionLoose(target, back);
+        byte[] sealed = blocks.peek(target, back);
+        return sealed == null || (looseKey != null && Keys.precedes(looseKey, sealed, back)) ? looseKey : sealed;
+    }
+
+    private void positionLoose(byte[] target, boolean back) {
         if (back != backwards
                 || looseGap == null
                 || Keys.precedes(target, looseGap, back)
@@ -78,6 +85,10 @@ final class SealedRows implements Rows {
             looseGap = target;
         }
         backwards = back;
+    }
+
+    private boolean position(byte[] target, boolean back) {
+        positionLoose(target, back);
         Block block = back ? blocks.floor(target) : blocks.ceiling(target);
         row = block == null ? 0 : block.rank(target, back) - (back ? 1 : 0);
         return settle();

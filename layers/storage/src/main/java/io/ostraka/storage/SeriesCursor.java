@@ -28,6 +28,12 @@ public final class SeriesCursor implements BlockCursor {
     }
 
     @Override
+    public @Nullable RecordId peek(byte[] bound, boolean backwards) {
+        byte[] key = rows.peek(store.from(bound), backwards);
+        return key == null ? null : RecordStore.recordId(key);
+    }
+
+    @Override
     public RecordId id() {
         return RecordStore.recordId(rows.key());
     }

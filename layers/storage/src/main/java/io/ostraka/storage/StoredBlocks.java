@@ -93,9 +93,21 @@ final class StoredBlocks implements AutoCloseable {
         gapStart = found && rows.key()[Integer.BYTES] == -1 ? open().firstKey() : null;
     }
 
+    /** Returns the nearest last key of a block of records, and leaves the cursor without a position. */
+    byte @Nullable [] peek(byte[] key, boolean backwards) {
+        load(false);
+        boolean found = backwards ? rows.seekBack(storedKey(key)) : rows.seek(storedKey(key));
+        return found ? readLastKey() : null;
+    }
+
+    private byte[] readLastKey() {
+        byte[] key = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
+        Keys.putInt(key, 0, ident);
+        return key;
+    }
+
     private Block open() {
-        lastKey = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
-        Keys.putInt(lastKey, 0, ident);
+        lastKey = readLastKey();
         try {
             Block block = Block.open(lastKey, rows.value());
             block = shared ? RECENT.share(block) : block;

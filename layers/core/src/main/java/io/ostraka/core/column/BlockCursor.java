@@ -11,6 +11,10 @@ public interface BlockCursor extends AutoCloseable {
     /** Moves to the nearest record from a bound, and sets the direction. Returns whether there is one. */
     boolean seek(byte[] bound, boolean backwards);
 
+    /** Returns an ID in the nearest series from a bound between two series, without reading a block. Its record may be deleted. A seek must follow. */
+    @Nullable
+    RecordId peek(byte[] bound, boolean backwards);
+
     RecordId id();
 
     RawDocument document();

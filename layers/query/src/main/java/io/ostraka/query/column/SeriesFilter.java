@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.column.BlockCursor;
 import io.ostraka.core.column.Column;
 import io.ostraka.core.column.ColumnBlock;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
@@ -12,6 +13,7 @@ import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.timeseries.TimeSeries;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
@@ -28,6 +30,9 @@ final class SeriesFilter {
 
     private final DocumentTest whole;
     private final String metaField;
+    /** Encoded values that the key of every matching series contains. */
+    private final List<byte[]> keyParts = new ArrayList<>();
+
     private long earliest = Long.MIN_VALUE;
     private long latest = Long.MAX_VALUE;
 
@@ -42,6 +47,7 @@ final class SeriesFilter {
             } else if (field.equals(layout.metaField())
                     && Filters.fields(part).stream().allMatch(leaf -> ignoresTypes(leaf.test()))) {
                 ofSeries.add(part);
+                requireInKey(part, context);
             } else if (!field.get().equals(layout.timeField()) || !narrowWindow(part)) {
                 conditions.add(new ColumnCondition(field.get(), part, context));
             }
@@ -71,6 +77,38 @@ final class SeriesFilter {
             case ValueTest.Not(var all) -> all.stream().allMatch(SeriesFilter::ignoresTypes);
             default -> false;
         };
+    }
+
+    /** A KeyString encodes a value in the same way at any depth. */
+    private void requireInKey(Filter filter, RunContext context) {
+        if (filter instanceof Filter.Field(var _, ValueTest.Compare(var comparison, var value))
+                && comparison == ValueTest.Comparison.EQUAL
+                && (value.isInt32()
+                        || value.isInt64()
+                        || value.isObjectId()
+                        || (value.isString() && context.collation().isSimple()))) {
+            byte[] key = KeyString.of(value).bytes();
+            keyParts.add(Arrays.copyOf(key, KeyString.valueEnd(key, 0, false)));
+        }
+    }
+
+    /** Whether the encoded metadata shows that a series cannot match. */
+    boolean excludesKey(byte[] series) {
+        for (byte[] part : keyParts) {
+            if (!contains(series, part)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean contains(byte[] bytes, byte[] part) {
+        for (int at = 0; at + part.length <= bytes.length; at++) {
+            if (bytes[at] == part[0] && Arrays.equals(bytes, at, at + part.length, part, 0, part.length)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean narrowWindow(Filter filter) {

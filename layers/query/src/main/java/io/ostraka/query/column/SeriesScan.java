@@ -94,8 +94,7 @@ public final class SeriesScan implements AutoCloseable {
         }
         long time = SeriesKeys.time(id);
         if (wanted == 0 || (backwards ? time < filter.earliest() : time > filter.latest())) {
-            byte[] beyond = backwards ? SeriesKeys.before(own, Long.MIN_VALUE) : SeriesKeys.after(own, Long.MAX_VALUE);
-            inRange = precedes(beyond, rangeEnd) && cursor.seek(beyond, backwards);
+            inRange = seekPast(own);
             return 0;
         }
         if (time < filter.earliest() || time > filter.latest()) {
@@ -115,6 +114,23 @@ public final class SeriesScan implements AutoCloseable {
         byte[] windowEnd = windowBound(own, !backwards);
         consumed = cursor.runLength(precedes(windowEnd, rangeEnd) ? windowEnd : rangeEnd);
         return filter.excludes(current) ? 0 : select(current);
+    }
+
+    /** Seeks past a series, and past the following ones that their keys rule out. */
+    private boolean seekPast(byte[] own) {
+        for (byte[] passed = own; ; ) {
+            context.interruption().check();
+            byte[] beyond =
+                    backwards ? SeriesKeys.before(passed, Long.MIN_VALUE) : SeriesKeys.after(passed, Long.MAX_VALUE);
+            if (!precedes(beyond, rangeEnd)) {
+                return false;
+            }
+            RecordId next = filter.excludesKey(passed) ? cursor.peek(beyond, backwards) : null;
+            if (next == null || !filter.excludesKey(SeriesKeys.series(next))) {
+                return cursor.seek(beyond, backwards);
+            }
+            passed = SeriesKeys.series(next);
+        }
     }
 
     private byte[] windowBound(byte[] own, boolean upper) {
