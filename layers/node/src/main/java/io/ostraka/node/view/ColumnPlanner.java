@@ -128,12 +128,19 @@ final class ColumnPlanner {
                 } else if (providesOrder && perSeries.isEmpty()) {
                     return Optional.empty();
                 }
-            } else if ((providesOrder && (perSeries.isEmpty() || (limit > 0 && needsNoFilter(plan))))
-                    || leaves.stream().allMatch(this::isSelective)) {
+            } else if ((providesOrder && beatsSorting(plan)) || leaves.stream().allMatch(this::isSelective)) {
                 return Optional.empty();
             }
         }
         return Optional.of(build(implicit, sorted));
+    }
+
+    /** Whether to read in the order of a stored index, which may decode a block even for a measurement that the filter rejects. */
+    private boolean beatsSorting(PlanNode plan) {
+        if (perSeries.isPresent()) {
+            return limit > 0 && needsNoFilter(plan);
+        }
+        return limit > 0 || needsNoFilter(plan) || !selection.context().spill().isThere();
     }
 
     private static Stream<PlanNode> leaves(PlanNode plan) {

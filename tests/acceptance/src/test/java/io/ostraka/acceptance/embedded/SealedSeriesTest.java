@@ -57,6 +57,8 @@ t: {$gt: TIME, $lte: TIME}, 'm.h': {$in: [0, 2]}
 m: {h: 1, r: 'a'}, t: {$lt: TIME}
 m: {$in: ['text', null]}
 m: {$exists: false}
+            'm.h': 2
+            'm.r': 'a', 'm.h': 0
 'm.h': {$type: 'double'}
 'm.r': {$ne: 'a'}, v: {$gt: NUMBER}
 v: {$lte: NUMBER}, s: {$in: ['s1', null]}
@@ -228,6 +230,40 @@ $expr: {$gt: ['$v', '$n']}
     void sealingChangesNoAnswerInLongHistories(int seed) {
         random.setSeed(seed);
         writeAndCompare(8, seed * seed * 150);
+    }
+
+    @Test
+    void seriesAreSkippedByTheirKeys() {
+        insert(200);
+        seal();
+        metadata.addAll(List.of("m: {h: 1, r: 'c'},", "m: {h: [2, 3], r: ['a']},", "m: {h: 9, r: 'A'},"));
+        insert(40);
+        try (ClientSession session = client.startSession()) {
+            for (String filter : List.of("'m.h': 2", "'m.r': 'a'", "'m.r': 'c'", "m: 'text'")) {
+                for (int direction : List.of(1, -1)) {
+                    String stages = "{$match: {" + filter + "}}, {$sort: {t: " + direction
+                            + "}}, {$limit: 200}, {$sort: {_id: 1}}";
+                    assertThat(answer(session, "sealed", stages))
+                            .as(stages)
+                            .isNotEmpty()
+                            .isEqualTo(answer(session, "loose", stages));
+                }
+            }
+        }
+        both("count: NAME, query: {'m.r': 'B'}, collation: {locale: 'en', strength: 2}");
+    }
+
+    @Test
+    void aTimeIndexDoesNotOrderTheMeasurementsOfOneSeries() {
+        both("createIndexes: NAME, indexes: [{key: {t: 1}, name: 't'}]");
+        insert(200);
+        seal();
+        assertThat(database.getCollection("sealed")
+                        .find(new Document("m.h", 1))
+                        .sort(new Document("t", 1))
+                        .explain()
+                        .toJson())
+                .contains("COLUMN_SCAN");
     }
 
     @Test
