@@ -3,7 +3,6 @@ package io.ostraka.storage.column;
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.column.SeriesKeys;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply.Entry;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,6 @@ import io.ostraka.core.column.Column;
 import io.ostraka.core.column.ColumnBlock;
 import io.ostraka.core.column.SeriesKeys;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply.Entry;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
