@@ -149,14 +149,28 @@ public final class SelfAssembly implements AutoCloseable {
         if (!isAttachedPrimary()) {
             return false;
         }
-        Document count = new Document("count", "system.users");
-        if (local.run("admin", count).getNumber("n").longValue() == 0) {
+        if (exists("system.users", new Document())) {
+            return true;
+        }
+        // The schema document is committed with the first user or role, and outlives it.
+        if (exists("system.version", new Document("_id", "authSchema"))) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_008_206,
+                    "--rootPasswordFile does not create root, because {replicaSet} has had users or roles before",
+                    set.name());
+        } else {
             var _ = local.run(
                     "admin",
                     new Document("createUser", "root").append("pwd", password).append("roles", List.of("root")));
             LogEvent.log(LOG.atInfo(), 20_008_203, "Created the user root on {replicaSet}", set.name());
         }
         return true;
+    }
+
+    private boolean exists(String collection, Document filter) {
+        Document count = new Document("count", collection).append("query", filter);
+        return local.run("admin", count).getNumber("n").longValue() > 0;
     }
 
     private boolean register(ReplicaSetClient config, Operation attempt) {

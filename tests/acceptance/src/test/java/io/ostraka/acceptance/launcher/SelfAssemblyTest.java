@@ -93,6 +93,18 @@ class SelfAssemblyTest {
         }
     }
 
+    @Test
+    void aDroppedRootUserDoesNotReturn() throws IOException {
+        String options = "--replSet=rs --peers=" + host(0);
+        ChildProcess first = member(0, "a", options);
+        awaitLog(first, "Created the user root");
+        try (MongoClient client = connect(host(0))) {
+            client.getDatabase("admin").runCommand(new Document("dropUser", "root"));
+        }
+        first.kill();
+        awaitLog(member(0, "a", options), "does not create root");
+    }
+
     private ChildProcess shard(int index, String data, String name, String configSet) throws IOException {
         return member(
                 index,
