@@ -100,11 +100,16 @@ public final class AssemblyOptions {
 
     private static String readPassword(Path file) {
         try {
-            List<String> lines = Files.size(file) <= MAX_PASSWORD_BYTES && Files.isRegularFile(file)
-                    ? Files.readAllLines(file)
-                    : List.of();
-            if (lines.size() != 1 || lines.getFirst().isEmpty()) {
+            String text = Files.size(file) <= MAX_PASSWORD_BYTES && Files.isRegularFile(file)
+                    ? SettingsFile.decode(Files.readAllBytes(file))
+                    : "";
+            List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+            if (lines.size() != 1) {
                 throw new OptionError("--rootPasswordFile " + file + " must be a file with the password on one line.");
+            }
+            if (lines.getFirst().chars().anyMatch(c -> Character.isISOControl(c) || c == '\uFFFD')) {
+                throw new OptionError(
+                        "--rootPasswordFile " + file + " must be UTF-8 text without tabs or other control characters.");
             }
             return lines.getFirst();
         } catch (IOException e) {

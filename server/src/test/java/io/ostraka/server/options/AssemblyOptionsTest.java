@@ -1,12 +1,44 @@
 package io.ostraka.server.options;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AssemblyOptionsTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theEncodingDoesNotChangeThePassword(Charset charset) throws IOException {
+        assertThat(readPassword("\uFEFFa sécret\r\n\r\n", charset)).isEqualTo("a sécret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a\tb, UTF-8", "secret, UTF-16LE", "sécret, ISO-8859-1"})
+    void anUnusablePasswordStopsTheStart(String text, Charset charset) {
+        assertThatThrownBy(() -> readPassword(text, charset)).hasMessageContaining("must be UTF-8 text");
+    }
+
+    private String readPassword(String text, Charset charset) throws IOException {
+        Path file = Files.writeString(directory.resolve("password"), text, charset);
+        return ServerSettings.parse("mongod", List.of("--auth", "--rootPasswordFile=" + file))
+                .settings()
+                .orElseThrow()
+                .assembly()
+                .load()
+                .rootPassword()
+                .orElseThrow();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --peers=a:27017                                  | --peers needs --replSet
