@@ -98,12 +98,25 @@ await_shards() {
     while read -r command; do cluster "$command" > /dev/null; done
 }
 
+# A shard can register just after the drain, or be left from an installation with more shards.
+reject_stopped_shards() {
+  local shard registered
+  registered=$(registered_shards)
+  for shard in $registered; do
+    if [[ $shard =~ ^shard([1-9][0-9]*)$ ]] && ((BASH_REMATCH[1] >= SHARDS)); then
+      echo "$shard belongs to the cluster, but has no pods. Set shards to $((BASH_REMATCH[1] + 1)), then lower it to drain the shard." >&2
+      return 1
+    fi
+  done
+}
+
 roll() {
   local wanted name
   mapfile -t wanted < <(seq --format 'shard%.0f' 0 $((SHARDS - 1)))
   for name in config "${wanted[@]}" router; do roll_set "$name"; done
   for name in "${wanted[@]}"; do undo_drain "$name"; done
   await_shards "${wanted[@]}"
+  reject_stopped_shards
 }
 
 case $1 in
