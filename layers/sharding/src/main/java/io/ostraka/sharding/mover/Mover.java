@@ -30,6 +30,7 @@ import io.ostraka.sharding.protocol.SessionPartsRequest;
 import io.ostraka.sharding.shard.KnownPlacement;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import java.util.List;
@@ -255,11 +256,21 @@ public final class Mover implements AutoCloseable {
                         request.t0(),
                         request.options(),
                         request.indexDefinitions()));
-        receipt.prepare(receipts.values().stream()
-                .anyMatch(other -> other.isCopying(request.plan().uuid())));
+        receipt.prepare(receivesAnotherRange(request.plan()));
         receipts.put(request.plan().id(), receipt);
         parts.counters().increment(ShardCount.RECEIPTS_STARTED);
         receipt.start();
+    }
+
+    /** A drained migration can commit after a failover without being started here again. */
+    private boolean receivesAnotherRange(MovePlan plan) {
+        try (View view = parts.views().open()) {
+            return receipts.values().stream().anyMatch(other -> other.isCopying(plan.uuid()))
+                    || StoredRows.all(view, MoveRows.RECEIPTS).stream()
+                            .anyMatch(row -> MoveRows.uuid(row).equals(plan.uuid())
+                                    && !row.getBinary("_id").asUuid().equals(plan.id())
+                                    && MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED);
+        }
     }
 
     private boolean isReceiving(UUID plan) {
