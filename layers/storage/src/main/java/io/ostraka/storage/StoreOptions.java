@@ -66,7 +66,9 @@ final class StoreOptions {
         StorageLimits limits = resources.limits();
         BlockBasedTableConfig table = compatibleTable()
                 .setBlockCache(resources.cache())
-                .setCacheIndexAndFilterBlocks(true)
+                // A scan or compaction that bypasses the cache would read an uncached dictionary again for each block.
+                // An open table of records therefore holds its own. Index and filter partitions still use the cache.
+                .setCacheIndexAndFilterBlocks(family != Family.RECORDS)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 // A large store's indexes and filters exceed the cache, so a read must load only a part of them.

@@ -1,8 +1,11 @@
 package io.ostraka.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ostraka.core.key.RecordId;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +48,26 @@ class BlockCompressorTest {
             return engine.files().tables().stream()
                     .mapToLong(file -> file.toFile().length())
                     .sum();
+        }
+    }
+
+    private static long bytesReadByThisThread() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/thread-self/io")).getFirst().replaceAll("\\D", ""));
+    }
+
+    @Test
+    void anUncachedScanReadsTheDictionaryOnce() throws IOException {
+        assumeTrue(Files.isReadable(Path.of("/proc/thread-self/io")));
+        long stored = rewrittenBytes(BlockCompressor.DEFAULT, true);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0));
+                Engine engine = Engine.open(root.resolve("db"), resources);
+                ReadView view = engine.read();
+                Rows rows = view.sequentialRows(Family.RECORDS, STORE.start(), STORE.end())) {
+            assertThat(rows.first()).isTrue();
+            long before = bytesReadByThisThread();
+            assertThat(rows.skip(RECORDS)).isEqualTo(RECORDS - 1);
+            assertThat(bytesReadByThisThread() - before).isLessThan(4 * stored);
         }
     }
 
