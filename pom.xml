@@ -25,6 +25,7 @@
     <module>layers/storage</module>
     <module>layers/replication</module>
     <module>layers/node</module>
+    <module>layers/search</module>
     <module>layers/sharding</module>
     <module>layers/router</module>
     <module>layers/lab-core</module>
@@ -96,6 +97,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-search</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><version>${project.version}</version></dependency>

@@ -1,17 +1,12 @@
 # What MongoDB's manual names and is not here is refused with its reason.
 given things
   { _id: 1 }
-when { createSearchIndexes: "things", indexes: [{ name: "words", definition: { mappings: { dynamic: true } } }] }
-fails SearchNotEnabled
-when { listSearchIndexes: "things" }
-fails SearchNotEnabled
-when { aggregate: "things", pipeline: [{ $search: { text: { query: "a", path: "b" } } }], cursor: {} }
-fails SearchNotEnabled
-when { aggregate: "things", pipeline: [{ $listSearchIndexes: {} }], cursor: {} }
+when { aggregate: "things", pipeline: [{ $searchMeta: { text: { query: "a", path: "b" } } }], cursor: {} }
 fails SearchNotEnabled
 differs Features of later versions
 when { aggregate: "things", pipeline: [{ $rankFusion: { input: { pipelines: { a: [{ $sort: { _id: 1 } }] } } } }], cursor: {} }
-fails Location40324
+docs
+  { _id: 1 }
 differs Queryable Encryption
 when { compactStructuredEncryptionData: "things" }
 fails CommandNotFound

@@ -1,5 +1,7 @@
 package io.ostraka.server.process;
 
+import io.ostraka.search.LuceneSearch;
+import io.ostraka.search.SearchParts;
 import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
@@ -122,7 +124,7 @@ public final class MemberProcess implements AutoCloseable {
     private final Foundation foundation;
     private final Settings settings;
     private final Member member;
-    private final ClusterRole cluster;
+    private final LuceneSearch search; private final ClusterRole cluster;
     private final boolean strictStandalone;
     private volatile Throwable failure;
     private boolean stopping;
@@ -132,7 +134,7 @@ public final class MemberProcess implements AutoCloseable {
         this.settings = settings;
         foundation = new Foundation(process, "mongod");
         CompletableFuture<ClusterClient> client = new CompletableFuture<>();
-        Member opened = null;
+        Member opened = null; LuceneSearch searching = null;
         try {
             ShardGuard guard = new ShardGuard(settings.kind == Kind.CONFIG);
             opened = Member.openOrResync(
@@ -140,7 +142,8 @@ public final class MemberProcess implements AutoCloseable {
                     () -> Stamp.fresh(
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     error -> canResync(error, process.clock()));
-            member = opened;
+            member = opened; searching = new LuceneSearch(new SearchParts(settings.folder.resolve("search"), member.views(), member::truncate, member.diskMonitor(), member.background(), process.clock()));
+search = searching; member.views().useSearch(search);
             member.parameters().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
@@ -163,12 +166,12 @@ public final class MemberProcess implements AutoCloseable {
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             cluster.binding().ifPresent(binding -> foundation.everySecond(binding::retryInBackground));
             foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
-            foundation.everySecond(() -> member.failure()
+            foundation.everySecond(search::startIfNeeded); foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {
             client.completeExceptionally(e);
             foundation.close();
-            if (opened != null) {
+            if (searching != null) { searching.close(); } if (opened != null) {
                 opened.close();
             }
             throw e;
@@ -435,8 +438,7 @@ public final class MemberProcess implements AutoCloseable {
             return;
         }
         closed = true;
-        foundation.close();
-        member.close();
+        foundation.close(); search.close(); member.close();
     }
 
     public MonitoredProcess monitored() {

@@ -25,13 +25,11 @@ public final class CommandTable {
     /** Unsupported commands, with the reason or an alternative. */
     private static final Map<String, String> NEVER = never(Map.of(
             "Server-side JavaScript is not supported; use an aggregation pipeline", "mapReduce mapreduce",
-            "Audit filters are not supported", "getAuditConfig setAuditConfig",
+            "Use the aggregation stage $listSearchIndexes", "listSearchIndexes", "Audit filters are not supported", "getAuditConfig setAuditConfig",
             "Queryable Encryption is not supported; use client-side field level encryption",
                     "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
 
-    /** Commands that exist only in Atlas. */
-    private static final Set<String> OF_SEARCH =
-            Set.of("createSearchIndexes", "dropSearchIndex", "listSearchIndexes", "updateSearchIndex");
+    
 
     private static Map<String, String> never(Map<String, String> namesByReason) {
         Map<String, String> reasons = new HashMap<>();
@@ -80,12 +78,10 @@ public final class CommandTable {
         return Optional.ofNullable(bySpelling.get(spelling));
     }
 
-    /** Returns a command, or throws CommandNotFound (SearchNotEnabled for Atlas commands). */
+    /** Returns a command, or throws CommandNotFound. */
     public Command<?> get(String spelling) {
         Command<?> command = bySpelling.get(spelling);
-        if (command == null && OF_SEARCH.contains(spelling)) {
-            throw SEARCH_NOT_ENABLED.because("%s is available only in Atlas. Use a text index and $text.", spelling);
-        }
+        
         if (command == null) {
             String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
             CommandException error =

@@ -58,7 +58,7 @@ public final class StableApi {
     private static final Set<String> OF_INDEXES_OUTSIDE = Set.of("bucketSize", "storageEngine");
 
     private static final Set<String> STAGES_OUTSIDE =
-            Set.of("$currentOp", "$indexStats", "$listLocalSessions", "$listSessions", "$planCacheStats", "$search");
+            Set.of("$currentOp", "$indexStats", "$listLocalSessions", "$listSessions", "$planCacheStats", "$search", "$vectorSearch", "$listSearchIndexes");
 
     private StableApi() {}
 

@@ -53,7 +53,9 @@ public enum DataFormat {
     CONCURRENT_MIGRATIONS(7),
     /** A proposal can carry records as a table file, and their oplog entries then omit the documents. */
     INGESTED_TABLES(7),
-    /** A new unique index pads short keys to the length that the Bloom filter covers. */
+    /** Collection options can define search indexes, for which every member logs the changed records. */
+SEARCH_INDEXES(7),
+/** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
     INERT_INDEX_OPTIONS(7);

@@ -33,7 +33,9 @@ public enum Timeouts {
             "A migration's critical section, or another operation's metadata refresh",
             "`ExceededTimeLimit`"),
     CLUSTER_TIME(Period.HALF_MINUTE, "`afterClusterTime`, or a prepared transaction's outcome", "`ExceededTimeLimit`"),
-    CONFIG_SERVERS(
+    SEARCH_BUILD(Period.FIVE_SECONDS, "A search index that is being built or opened", "`TemporarilyUnavailable`; retry when it is `queryable`"),
+SEARCH_CATCH_UP(Period.MINUTE, "A search index that is behind the writes", "`ExceededTimeLimit`"),
+CONFIG_SERVERS(
             Period.HALF_MINUTE,
             "The config servers' reply, also for the defaults that a router's first write needs",
             "`ConfigServerUnreachable`"),

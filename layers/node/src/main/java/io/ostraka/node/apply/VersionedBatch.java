@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import java.util.stream.LongStream;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
@@ -52,7 +53,10 @@ final class VersionedBatch {
     /** The record keys of the current proposal, if it is a contiguous purge. */
     private final List<byte[]> run = new ArrayList<>();
 
-    private Change.@Nullable Purge purge;
+    /** The current proposal's entries for the {@link RecordLog}s. */
+private final Map<Integer, LongStream.Builder> logged = new HashMap<>();
+
+private Change.@Nullable Purge purge;
     private Catalog catalog;
     private long appliedTime;
     private long commitTime;
@@ -86,7 +90,7 @@ final class VersionedBatch {
         PurgeHorizon.raise(batch, store, started.collection(), started.horizon());
     }
 
-    void endProposal() {
+    void endProposal() { logged.forEach((collection, numbers) -> new RecordLog(collection).append(batch, store, appliedTime, numbers.build().toArray())); logged.clear();
         batch.deleteRecordRun(run);
         run.clear();
         purge = null;
@@ -108,7 +112,7 @@ final class VersionedBatch {
     }
 
     private void record(int collection, RecordId id, byte[] key, Layer.Below before, @Nullable RawDocument document) {
-        Counters now = touch(collection);
+        Counters now = touch(collection); if (isLogged(collection)) { logEntry(collection).add(id.number()); }
         if (needsUndo(collection, id)) {
             undo.add(
                     Family.RECORDS,
@@ -145,7 +149,11 @@ final class VersionedBatch {
                 new Counters(
                         now.totals(), Math.max(now.lastRecord(), table.numbers().last()), now.deletedBytes()));
         batch.ingest(table);
-    }
+if (isLogged(table.ident())) { LongStream.iterate(table.numbers().first(), table.numbers()::contains, number -> number + table.numbers().stride()).forEach(logEntry(table.ident())); } }
+
+private boolean isLogged(int collection) { return catalog.byIdent(collection).filter(CollectionEntry::hasSearchIndexes).isPresent(); }
+
+private LongStream.Builder logEntry(int collection) { return logged.computeIfAbsent(collection, _ -> LongStream.builder()); }
 
     /** Applies a seal, which needs no undo records. The rows that it removes await compaction like deleted ones. */
     void seal(int collection, Seal seal) {
@@ -251,7 +259,8 @@ final class VersionedBatch {
             var _ = touch(collection);
         }
         Optional<CollectionEntry> before = catalog.byIdent(collection);
-        catalog = catalog.with(change);
+        boolean wasLogged = isLogged(collection); catalog = catalog.with(change);
+if (!wasLogged && isLogged(collection)) { var _ = logEntry(collection); } else if (wasLogged && !isLogged(collection)) { logged.remove(collection); new RecordLog(collection).delete(batch); }
         if (before.isEmpty()) {
             created.add(collection);
         }

@@ -1,5 +1,6 @@
 package io.ostraka.node.catalog;
 
+import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.core.bson.ValueOrder;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -18,7 +19,7 @@ public final class ListedOptions {
     /** Returns a copy of stored options or of an index specification that MongoDB can restore. */
     public static BsonDocument of(BsonDocument stored) {
         BsonDocument listed = new BsonDocument();
-        listed.putAll(stored);
+        listed.putAll(stored); listed.remove(SearchIndexSpec.OPTION);
         if (stored.get("collation") instanceof BsonDocument collation) {
             BsonDocument portable = new BsonDocument();
             portable.putAll(collation);

@@ -1,5 +1,6 @@
 package io.ostraka.node.catalog;
 
+import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 
 import io.ostraka.core.key.HashVersion;
@@ -118,6 +119,8 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
     default IndexEntry idIndex() {
         return indexes().getFirst();
     }
+
+default boolean hasSearchIndexes() { return options().containsKey(SearchIndexSpec.OPTION); }
 
     /** The UUID as binary of subtype 4. */
     default BsonBinary uuidValue() {

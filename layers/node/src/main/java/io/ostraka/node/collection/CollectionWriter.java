@@ -1,5 +1,6 @@
 package io.ostraka.node.collection;
 
+import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.COLLECTION_UUID_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_CANNOT_BE_SHARDED;
@@ -138,7 +139,7 @@ public final class CollectionWriter {
         DefinitionLimit.check(parts.views().catalog(), RawDocument.of(definition.options()));
         changes.catalog(new CatalogChange.Create(entry));
         BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
-        command.putAll(definition.options());
+        command.putAll(SearchIndexSpec.replaceIn(definition.options(), List.of()));
         changes.command(namespace, Optional.of(uuid), command);
     }
 
@@ -445,7 +446,7 @@ public final class CollectionWriter {
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index.with(after)));
             });
             BsonDocument before = new BsonDocument("collectionOptions", new BsonDocument("uuid", entry.uuidValue()));
-            before.getDocument("collectionOptions").putAll(entry.options());
+            before.getDocument("collectionOptions").putAll(SearchIndexSpec.replaceIn(entry.options(), List.of()));
             Optional.ofNullable(modified.get())
                     .ifPresent(index -> before.append(
                             "indexOptions",

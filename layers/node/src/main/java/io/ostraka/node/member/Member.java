@@ -1,5 +1,6 @@
 package io.ostraka.node.member;
 
+import io.ostraka.node.apply.RecordLog;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -342,7 +343,10 @@ public final class Member implements AutoCloseable {
         Optional.ofNullable(local).ifPresent(Member::runMaintenance);
     }
 
-    public BackgroundScheduler background() {
+    /** Truncates a log of this member only. Does nothing under {@code fsyncLock}. */
+public void truncate(RecordLog log, RecordLog.Position position) { engine.files().unlessFrozen(() -> machine.truncate(log, position)); }
+
+public BackgroundScheduler background() {
         return background;
     }
 

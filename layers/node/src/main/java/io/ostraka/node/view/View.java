@@ -129,7 +129,7 @@ public final class View implements AutoCloseable {
     }
 
     /** Returns the ID that the record with a number has, if it exists. See {@link RecordsByNumber} for past snapshots. */
-    Optional<RecordId> locate(ReadableCollection collection, long number) {
+    public Optional<RecordId> locate(ReadableCollection collection, long number) {
         RecordId numbered = RecordId.of(number);
         return collection.order().isEmpty()
                 ? Optional.of(numbered)

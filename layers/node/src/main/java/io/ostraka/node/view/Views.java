@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
@@ -32,7 +33,8 @@ public final class Views {
     private final StateMachine machine;
     private final Learned learned;
 
-    private volatile Map<Namespace, ShownCollection> shown = Map.of();
+    private volatile Optional<SearchService> search = Optional.empty();
+private volatile Map<Namespace, ShownCollection> shown = Map.of();
 
     public Views(Engine engine, StateMachine machine) {
         this.engine = engine;
@@ -46,7 +48,12 @@ public final class Views {
                 new OrphanCheck());
     }
 
-    public StoreFiles files() {
+    /** Installs the search indexes, before the member serves requests. */
+public void useSearch(SearchService service) { search = Optional.of(service); }
+
+public SearchService search() { return search.orElseThrow(() -> ErrorCode.SEARCH_NOT_ENABLED.because("This database cannot have search indexes")); }
+
+public StoreFiles files() {
         return engine.files();
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.query.analysis;
 
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.query.expression.Variables;
@@ -23,7 +24,7 @@ public final class LeadingFilter {
         if (!pipeline.isEmpty() && pipeline.getFirst().get("$geoNear") instanceof BsonDocument near) {
             return near.get("query") instanceof BsonDocument query ? query : new BsonDocument();
         }
-        boolean hasLateMatch =
+        if (!pipeline.isEmpty() && SearchQuery.isStage(pipeline.getFirst())) { return ofSearch(pipeline.getFirst().toBson()); } boolean hasLateMatch =
                 pipeline.stream().dropWhile(LeadingFilter::isMatch).anyMatch(LeadingFilter::isMatch);
         List<BsonDocument> filters = (hasLateMatch ? optimize(pipeline, variables) : pipeline)
                 .stream()
@@ -38,7 +39,12 @@ public final class LeadingFilter {
         };
     }
 
-    private static boolean isMatch(RawDocument stage) {
+    private static BsonDocument ofSearch(BsonDocument stage) {
+try { return SearchQuery.parse(stage.getFirstKey(), stage.values().iterator().next()).routingFilter(); } catch (CommandException _) {
+return new BsonDocument(); // Only MongoDB supports one of its operators.
+} }
+
+private static boolean isMatch(RawDocument stage) {
         return stage.find("$match") != null;
     }
 

@@ -1,5 +1,7 @@
 package io.ostraka.query.join;
 
+import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.LOOKUP_TOO_BIG;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -120,9 +122,7 @@ public final class LookupStream implements DocumentStream {
                     context);
         }
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
-        boolean brings =
-                !pipeline.isEmpty() && "$documents".equals(pipeline.getFirst().firstName());
-        stage.equality().ifPresent(equality -> pipeline.add(brings ? 1 : 0, RawDocument.of(match(equality, document))));
+        stage.equality().ifPresent(equality -> pipeline.add(sourceLength(pipeline), RawDocument.of(match(equality, document))));
         DocumentStream matches = context.foreign().read(stage.from(), pipeline, variables.toLet());
         if (random == null) {
             random = matches.isRandom();
@@ -133,7 +133,16 @@ public final class LookupStream implements DocumentStream {
         return matches;
     }
 
-    private RawDocument read(RawDocument document) {
+    /** Returns the number of leading stages that produce the documents to join. */
+private static int sourceLength(List<RawDocument> pipeline) {
+    for (int i = pipeline.size() - 1; i >= 0; i--) {
+        RawDocument each = pipeline.get(i);
+        if (SearchQuery.isStage(each) || "$documents".equals(each.firstName()) || RankFusion.STEP.equals(each.firstName())) { return i + 1; }
+    }
+    return 0;
+}
+
+private RawDocument read(RawDocument document) {
         RawBuilder found = new RawBuilder();
         int at = 0;
         try (DocumentStream stream = open(document)) {

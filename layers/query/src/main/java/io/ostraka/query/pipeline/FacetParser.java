@@ -35,7 +35,7 @@ final class FacetParser {
             "$out",
             "$planCacheStats",
             "$listSampledQueries",
-            "$querySettings",
+            "$querySettings", "$listSearchIndexes", "$rankFusion", "$search", "$vectorSearch",
             "$shardedDataDistribution");
 
     private FacetParser() {}

@@ -1,5 +1,6 @@
 package io.ostraka.query.pipeline;
 
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NEGATIVE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NOT_NUMBER;
@@ -103,7 +104,7 @@ final class ForeignParser {
         }
         List<RawDocument> stages = new ArrayList<>();
         pipeline.asArray().forEach(each -> stages.add(RawDocument.of(each.asDocument())));
-        return stages;
+        return RankFusion.expand(text(stage, options, stage.equals("$lookup") ? "from" : "coll"), stages);
     }
 
     private static void check(

@@ -1,5 +1,7 @@
 package io.ostraka.query.pipeline;
 
+import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.METADATA_MISSING;
 import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
@@ -51,20 +53,17 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             "$indexStats",
             "$listClusterCatalog",
             "$listLocalSessions",
-            "$listSampledQueries",
+            "$listSampledQueries", "$listSearchIndexes",
             "$listSessions",
             "$planCacheStats",
             "$querySettings",
             "$shardedDataDistribution");
 
-    private static final Set<String> OF_SEARCH =
-            Set.of("$listSearchIndexes", "$search", "$searchMeta", "$vectorSearch");
+    
 
     /** Stages that MongoDB has, and why they are not here. */
     private static final Map<String, String> ELSEWHERE = Map.of(
-            "$queryStats", "query statistics are not collected; use the profiler",
-            "$rankFusion",
-                    "it is a preview feature in MongoDB 8.0; combine ranked pipelines with $unionWith and $group");
+            "$queryStats", "query statistics are not collected; use the profiler");
 
     public Pipeline {
         stages = List.copyOf(stages);
@@ -91,7 +90,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             if (stages.get(i) instanceof Stage.Match match && TextFilters.isIn(match.filter())) {
                 throw TEXT_NOT_FIRST.because("$match with $text is only allowed as the first pipeline stage");
             }
-            if (stages.get(i).comesFirst()) {
+            if (stages.get(i) instanceof Stage.Search search) { throw STAGE_MUST_BE_FIRST.because("%s is only valid as the first stage in a pipeline, so it cannot follow the stages of a view.", search.query().stageName()); } if (stages.get(i).comesFirst()) {
                 throw ErrorCode.location(
                         stages.get(i) instanceof Stage.GeoNear ? 40603 : STAGE_MUST_BE_FIRST.number(),
                         "%s is only valid as the first stage in a pipeline.",
@@ -160,7 +159,10 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         return stages.isEmpty() || !stages.getLast().writes() ? Optional.empty() : Optional.of(stages.getLast());
     }
 
-    /** All but the stage that writes. */
+    /** Returns the search that supplies the pipeline's input in place of a query. */
+public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFirst() instanceof Stage.Search search ? Optional.of(search.query()) : Optional.empty(); }
+
+/** All but the stage that writes. */
     public Pipeline withoutWriter() {
         return writer().isEmpty() ? this : new Pipeline(stages.subList(0, stages.size() - 1));
     }
@@ -189,14 +191,11 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         if (name.equals(Stage.SortKeys.NAME)) {
             return List.of(); // whoever reads this puts it there anew
         }
-        if (name.equals(Stage.Untold.NAME)) {
+        if (name.equals(RankFusion.STEP)) { return List.of(new Stage.Fusion(document.get(name))); } if (name.equals(Stage.Untold.NAME)) {
             return List.of(new Stage.Untold());
         }
         StageParser.Reader reader = StageParser.TABLE.get(name);
-        if (reader == null && OF_SEARCH.contains(name)) {
-            throw SEARCH_NOT_ENABLED.because(
-                    "%s is available only in Atlas. Use a text index and {$match: {$text: ...}}.", name);
-        }
+        if (name.equals("$searchMeta")) { throw SEARCH_NOT_ENABLED.because("$searchMeta is not supported. Use $search with $count or $facet."); }
         if (reader == null) {
             String reason = ELSEWHERE.get(name);
             throw UNRECOGNIZED_STAGE.because(
@@ -306,7 +305,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     }
 
     /** Takes the leading matches, a sort behind them and a limit behind that out of the pipeline. */
-    public Pushdown pushdown() {
+    public Pushdown pushdown() { if (search().isPresent()) { Filter routing = SearchPipelines.routingFilter(search().get(), stages.subList(1, stages.size())); return new Pushdown(routing, SortPattern.NATURAL, 0, this, metadataOfSource()); }
         if (!stages.isEmpty() && stages.getFirst() instanceof Stage.GeoNear near) {
             return pushdown(near);
         }
@@ -396,7 +395,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                     tail.addFirst(nearest);
                     return new Split(withLimit(head, tail), new Pipeline(tail), Optional.of(nearest.by()));
                 }
-                case Stage.Limit limit -> {
+                case Stage.Search search -> { return SearchPipelines.split(search, tail); } case Stage.Limit limit -> {
                     head.add(limit); // n of each are enough for n of all
                     tail.addFirst(limit);
                     return split(head, tail);
@@ -417,7 +416,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                         Stage.WindowFields _,
                         Stage.Densify _,
                         Stage.Facet _,
-                        Stage.Fill _,
+                        Stage.Fill _, Stage.Fusion _,
                         Stage.GraphLookup _,
                         Stage.Merge _,
                         Stage.Out _,

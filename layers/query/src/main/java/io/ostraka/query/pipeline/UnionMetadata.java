@@ -1,5 +1,9 @@
 package io.ostraka.query.pipeline;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.stage.Stage;
@@ -13,7 +17,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Makes the subpipeline of a {@code $unionWith} return its text scores or distances, if a later stage reads them. */
+/** Makes the subpipeline of a {@code $unionWith} return its scores or distances, if a later stage reads them. */
 @NullMarked
 final class UnionMetadata {
     private UnionMetadata() {}
@@ -26,30 +30,29 @@ final class UnionMetadata {
         Set<Metadata> read = EnumSet.noneOf(Metadata.class);
         for (int i = stages.size() - 1; i >= 0; i--) {
             if (!read.isEmpty() && stages.get(i) instanceof Stage.UnionWith union) {
-                stages.set(
-                        i,
-                        union.pipeline().stream()
-                                .findFirst()
-                                .flatMap(UnionMetadata::suppliedBy)
-                                .filter(read::contains)
-                                .map(metadata -> returning(union, metadata))
-                                .orElse(union));
+                Set<Metadata> returned = union.pipeline().stream().flatMap(UnionMetadata::suppliedBy).filter(read::contains).collect(Collectors.toSet());
+stages.set(i, returned.isEmpty() ? union : returning(union, returned));
             }
             read.addAll(stages.get(i).metadata());
         }
     }
 
-    private static Stage.UnionWith returning(Stage.UnionWith union, Metadata metadata) {
+    private static Stage.UnionWith returning(Stage.UnionWith union, Set<Metadata> metadata) {
         List<RawDocument> pipeline = new ArrayList<>(union.pipeline());
-        pipeline.add(RawDocument.of(new Stage.Tell(Set.of(metadata), false).toBson()));
+        pipeline.add(RawDocument.of(new Stage.Tell(metadata, false).toBson()));
         return new Stage.UnionWith(union.from(), pipeline, union.outer(), union.source());
     }
 
-    private static Optional<Metadata> suppliedBy(RawDocument stage) {
+    private static Stream<Metadata> suppliedBy(RawDocument stage) {
         if (stage.get("$match") instanceof BsonDocument filter && searchesText(filter)) {
-            return Optional.of(Metadata.TEXT_SCORE);
+            return Stream.of(Metadata.TEXT_SCORE);
         }
-        return "$geoNear".equals(stage.firstName()) ? Optional.of(Metadata.GEO_NEAR_DISTANCE) : Optional.empty();
+        return switch (String.valueOf(stage.firstName())) {
+case "$geoNear" -> Stream.of(Metadata.GEO_NEAR_DISTANCE);
+case SearchQuery.TEXT_STAGE -> Stream.of(Metadata.SEARCH_SCORE, Metadata.SCORE);
+case SearchQuery.VECTOR_STAGE -> Stream.of(Metadata.VECTOR_SEARCH_SCORE, Metadata.SCORE);
+case RankFusion.STEP -> Stream.of(Metadata.SCORE);
+default -> Stream.empty(); };
     }
 
     private static boolean searchesText(BsonValue filter) {

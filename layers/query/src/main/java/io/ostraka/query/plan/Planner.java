@@ -279,7 +279,7 @@ public final class Planner {
             boolean available = switch (each) {
                 case TEXT_SCORE -> words;
                 case GEO_NEAR_DISTANCE -> near;
-                case INDEX_KEY, RECORD_ID -> true;
+                case INDEX_KEY, RECORD_ID, SEARCH_SCORE, VECTOR_SEARCH_SCORE, SCORE -> true;
                 case SORT_KEY -> !query.sort().isEmpty();
                 case RAND_VAL -> false;
             };

@@ -29,7 +29,11 @@ public enum Metadata {
     /** The values it was sorted by, as an array. */
     SORT_KEY("sortKey", false),
     /** The lot it had when a sample was drawn, from 0 to 1; the least have won. */
-    RAND_VAL("randVal", false);
+    RAND_VAL("randVal", false),
+SEARCH_SCORE("searchScore", true),
+VECTOR_SEARCH_SCORE("vectorSearchScore", true),
+/** The score of a search stage or of {@code $rankFusion}. */
+SCORE("score", true);
 
     private static final Metadata[] ALL = values();
 
@@ -60,7 +64,7 @@ public enum Metadata {
 
     /** Whether documents can be sorted by it. */
     public boolean isOrder() {
-        return this == TEXT_SCORE || this == GEO_NEAR_DISTANCE;
+        return descending || this == GEO_NEAR_DISTANCE;
     }
 
     /** Whether a stage of the pipeline tells it, and not who finds the documents. */

@@ -1,5 +1,6 @@
 package io.ostraka.router.command;
 
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
@@ -71,7 +72,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     }
 
     @Override
-    public RawDocument run(AggregateRequest request, Operation operation) {
+    public RawDocument run(AggregateRequest asked, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         if (request.explain()) {
             return explain.aggregate(request, operation);
         }

@@ -1,5 +1,6 @@
 package io.ostraka.router.command;
 
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 
@@ -115,8 +116,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         return aggregate(request, operation.request(), ExplainRequest.Verbosity.QUERY_PLANNER, operation);
     }
 
-    private RawDocument aggregate(
-            AggregateRequest request, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
+    private RawDocument aggregate(AggregateRequest asked, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         AggregateOnCluster.refuseChangeStreams(request.pipeline());
         return ShownView.reading(() -> overCollection(request, sent, verbosity, operation), view -> {
             AggregateRequest under = view.under(request, operation);

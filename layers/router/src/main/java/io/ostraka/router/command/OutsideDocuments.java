@@ -1,5 +1,6 @@
 package io.ostraka.router.command;
 
+import io.ostraka.query.search.SearchIndexStatus;
 import static io.ostraka.core.error.ErrorCode.DATA_DISTRIBUTION_NOT_ON_ADMIN;
 import static io.ostraka.core.error.ErrorCode.DATA_DISTRIBUTION_SPEC_NOT_EMPTY;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
@@ -57,7 +58,7 @@ final class OutsideDocuments {
         List<RawDocument> rows = switch (stage) {
             case "$collStats", "$indexStats", "$planCacheStats" ->
                 ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
-            case "$currentOp" -> currentOperations(source, operation);
+            case "$listSearchIndexes" -> SearchIndexStatus.combine(ofCollection(stage, source, AggregateOnCluster.namespace(request), operation)); case "$currentOp" -> currentOperations(source, operation);
             case "$querySettings" -> settings.read(operation).queries().rows(source);
             case "$listSampledQueries" ->
                 new AnalyzerOnCluster(services, settings)

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Authorizes every stage of a pipeline and its nested pipelines. A stage without a rule is rejected. */
 @NullMarked
 record PipelineRules(Caller caller, String database, boolean bypassValidation) {
-    /** Stages that read only their input. The parser rejects the search stages. */
+    /** Stages that read only their input. The parser allows no other stage inside {@code $rankFusion}. */
     private static final Set<String> TRANSFORMS = Set.of(
             "$addFields",
             "$bucket",
@@ -28,10 +28,10 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             "$geoNear",
             "$group",
             "$limit",
-            "$listSearchIndexes",
+            
             "$match",
             "$project",
-            "$redact",
+            "$rankFusion", "$redact",
             "$replaceRoot",
             "$replaceWith",
             "$sample",
@@ -47,7 +47,7 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             "$vectorSearch");
 
     private static final Map<String, String> COLLECTION_SOURCES =
-            Map.of("$collStats", "collStats", "$indexStats", "indexStats", "$planCacheStats", "planCacheRead");
+            Map.of("$collStats", "collStats", "$indexStats", "indexStats", "$planCacheStats", "planCacheRead", "$listSearchIndexes", "listSearchIndexes");
     private static final Map<String, String> CLUSTER_SOURCES = Map.of(
             "$currentOp",
             "inprog",

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.ddl;
 
+import io.ostraka.query.search.SearchIndexChange;
 import static io.ostraka.core.error.ErrorCode.CANNOT_DROP_SHARD_KEY_INDEX;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -65,7 +66,7 @@ sealed interface ShapeChange {
             case "createIndexes" -> new Create(request);
             case "dropIndexes" -> new Drop(request);
             case "collMod" -> new Modify(request);
-            default -> throw new IllegalArgumentException(request.command().getFirstKey());
+            case SearchIndexChange.CREATE, SearchIndexChange.UPDATE, SearchIndexChange.DROP -> new SearchIndexes(request); default -> throw new IllegalArgumentException(request.command().getFirstKey());
         };
     }
 
@@ -223,7 +224,22 @@ sealed interface ShapeChange {
         }
     }
 
-    /** {@code collMod}. */
+    /** A change of search indexes. Shards get the resulting options, because repeating the command itself would fail. */
+record SearchIndexes(ChangeCollection.Request request) implements ShapeChange {
+    @Override
+    public void check(BsonDocument shapes) { for (BsonValue shape : shapes.values()) { var _ = order(shape.asDocument()); } }
+
+    @Override
+    public BsonDocument order(BsonDocument shape) {
+        BsonDocument options = new SearchIndexChange(request.namespace(), request.command()).applyTo(shape.getDocument("options"));
+        return undo(shape.clone().append("options", options)).orElseThrow();
+    }
+
+    @Override
+    public Optional<BsonDocument> undo(BsonDocument shape) { return new Modify(request).undo(shape); }
+}
+
+/** {@code collMod}. */
     record Modify(ChangeCollection.Request request) implements ShapeChange {
         private static final Set<String> VALIDATION_FIELDS =
                 Set.of("collMod", "collectionUUID", "validator", "validationLevel", "validationAction");

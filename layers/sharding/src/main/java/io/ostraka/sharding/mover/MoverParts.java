@@ -1,5 +1,7 @@
 package io.ostraka.sharding.mover;
 
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.operation.BackgroundScheduler;
@@ -54,7 +56,10 @@ public record MoverParts(
         return operation("receive").unhurried();
     }
 
-    /** Runs a command on the other side. */
+    /** Keeps a clone from outrunning the search indexes of its target, which must answer as soon as it commits. */
+public void awaitSearchIndexes(Namespace target) { views().catalog().find(target).filter(CollectionEntry::hasSearchIndexes).ifPresent(collection -> views().search().awaitIndexed(collection, batchWrite()::checkAlive)); }
+
+/** Runs a command on the other side. */
     public RawDocument call(String host, BsonDocument command) {
         return client.run(host, "admin", RawDocument.of(command), operation(command.getFirstKey()));
     }

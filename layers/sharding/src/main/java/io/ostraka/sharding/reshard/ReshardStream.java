@@ -154,7 +154,7 @@ final class ReshardStream extends CopyStream {
     }
 
     @Override
-    protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) {
+    protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) { parts.awaitSearchIndexes(plan.hidden());
         counts.cloned(writer.insertCloned(batch.documents(), stored(next), writing()), batch.bytes());
         position = next;
     }

@@ -46,7 +46,7 @@ class StructureTest {
     };
 
     private static final String CHECKED =
-            "core query wire command security storage replication node sharding router lab-core console server lab backup sync junit";
+            "core query wire command security storage replication node search sharding router lab-core console server lab backup sync junit";
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 
@@ -105,7 +105,7 @@ class StructureTest {
                                 "io.ostraka.query.regex..",
                                 "io.ostraka.security.user.."),
                         only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
-                        only("org.apache.lucene..", "io.ostraka.query.text.."),
+                        only("org.apache.lucene..", "io.ostraka.query.text..", "io.ostraka.search.."),
                         only("org.tartarus.snowball..", "io.ostraka.query.text.."),
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.collection;
 
+import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
@@ -65,7 +66,7 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
                 throw NAMESPACE_EXISTS.because(
                         "cloneCollectionAsCapped failed - destination collection %s already exists", to);
             }
-            BsonDocument options = CappedBounds.capped(source.options(), request.size());
+            BsonDocument options = CappedBounds.capped(SearchIndexSpec.replaceIn(source.options(), List.of()), request.size());
             collectionWriter.createFilled(
                     to, options, temporary -> copy(opened, source, temporary, request.size(), operation), operation);
         }

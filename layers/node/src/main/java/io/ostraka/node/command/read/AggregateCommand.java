@@ -1,5 +1,7 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
@@ -201,8 +203,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         return cursor(resolved(asked, operation), operation).documents();
     }
 
-    /** Rewrites a request on a view to use the underlying collection. */
-    AggregateRequest resolved(AggregateRequest request, Operation operation) {
+    /** Expands {@code $rankFusion}, and rewrites a request on a view to use the underlying collection. */
+    AggregateRequest resolved(AggregateRequest asked, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         Optional<ResolvedView> view =
                 request.collection().flatMap(name -> reading.view(operation, new Namespace(request.database(), name)));
         if (view.isEmpty()) {
@@ -236,7 +238,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
         SnapshotOpener.Opened opened = open(request, pipeline, plain, operation);
         Catalog current = reading.currentCatalog();
-        RunContext context = ForeignReads.in(operation, opened.view(), current, request.database(), plain);
+        RunContext context = ForeignReads.in(reading, operation, opened.view(), current, request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
                 ForeignReads.checkColocated(request, pipeline, opened.view(), current, operation);
@@ -288,7 +290,9 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         if (pipeline.hasOwnDocuments()) {
             return pipeline.open(ownDocuments(request, pipeline, opened, operation), context);
         }
-        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
+        if (pipeline.search().isPresent()) {
+if (request.hint().isPresent()) { throw ErrorCode.BAD_VALUE.because("A search stage cannot have a hint"); }
+return pipeline.open(reading.search(opened.collection(), pipeline.search().get(), context, operation), context); } Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
         Optional<PipelinePlan> special = opened.collection()
                 .flatMap(collection -> PipelinePlan.of(opened.view(), collection, selection, pushdown.rest()));

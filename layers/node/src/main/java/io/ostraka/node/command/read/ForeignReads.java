@@ -1,5 +1,6 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -37,10 +38,9 @@ public final class ForeignReads implements ForeignCollections {
     private final Catalog current;
     private final String database;
     private final RunContext context;
-    private final Permit permit;
+    private final Permit permit; private final SnapshotOpener opener; private final Operation operation;
 
-    private ForeignReads(View view, Catalog current, String database, RunContext context, Permit permit) {
-        this.permit = permit;
+    private ForeignReads(View view, Catalog current, String database, RunContext context, SnapshotOpener opener, Operation operation) { this.opener = opener; this.operation = operation; this.permit = operation.client().permit();
         this.view = view;
         this.current = current;
         this.database = database;
@@ -48,9 +48,9 @@ public final class ForeignReads implements ForeignCollections {
     }
 
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
-    public static RunContext in(Operation operation, View view, Catalog current, String database, RunContext context) {
+    public static RunContext in(SnapshotOpener opener, Operation operation, View view, Catalog current, String database, RunContext context) {
         return context.with(new ForeignReads(
-                view, current, database, context, operation.client().permit()));
+                view, current, database, context, opener, operation));
     }
 
     /** Refuses a router's pipeline unless this shard holds all foreign documents that it can join. */
@@ -122,7 +122,7 @@ public final class ForeignReads implements ForeignCollections {
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
         permit.check(source);
         Optional<ReadableCollection> stored = view.readable(source).filter(entry -> !entry.isView());
-        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(stored));
+        if (pipeline.search().isPresent()) { DocumentStream found = opener.search(stored, pipeline.search().get(), own, operation); return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own); } Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(stored));
         FindQuery query = new FindQuery(
                 pushdown.filter(),
                 pushdown.sort(),

@@ -1,5 +1,8 @@
 package io.ostraka.node.command.support;
 
+import java.util.List;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.search.SearchQuery;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
@@ -245,7 +248,16 @@ public final class SnapshotOpener {
                 .map(BsonTimestamp.class::cast);
     }
 
-    /** Returns the latest catalog, which defines views for reads at any time. */
+    /** Runs a search stage. Search indexes have no history, so they serve neither transactions nor snapshot reads. */
+public DocumentStream search(Optional<ReadableCollection> collection, SearchQuery query, RunContext context, Operation operation) {
+    operation.refuseInTransaction(query.stageName());
+    if (time(operation, "atClusterTime").isPresent()) {
+        throw INVALID_OPTIONS.because("%s does not support readConcern level snapshot", query.stageName());
+    }
+    return collection.map(found -> views.search().search(found, query, context)).orElseGet(() -> DocumentStream.of(List.of()));
+}
+
+/** Returns the latest catalog, which defines views for reads at any time. */
     public Catalog currentCatalog() {
         return views.catalog();
     }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.collections;
 
+import io.ostraka.query.search.SearchIndexChange;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
@@ -135,7 +136,11 @@ public final class ChangeCollectionCommand {
                                 operation,
                                 () -> confirmIndexes(row, command, operation))
                         .orElseThrow(() -> e);
-            }
+            } if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS && SearchIndexChange.isOne(command)) {
+// Applications create their indexes at startup, and expect IndexAlreadyExists.
+ShardId owner = changes.owners(row.namespace(), row.generation()).iterator().next();
+ShapeReply shape = ShapeReply.parse(shards.call(owner, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
+var _ = new SearchIndexChange(row.namespace(), command).applyTo(shape.options()); }
             throw e;
         }
     }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.collections;
 
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -52,7 +53,7 @@ final class GlobalIndexDdl {
     }
 
     /** Runs a command. {@code locally} runs what remains of it on the shards, and returns their replies. */
-    BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+    BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) { if (SearchIndexChange.isOne(command)) { SearchIndexChange.checkFormat(services.store().formatVersion()); }
         if (collection.isUnsplittable()) {
             return locally.apply(command);
         }
@@ -66,7 +67,7 @@ final class GlobalIndexDdl {
     }
 
     /** Throws if a command that runs on the shards alone would break a global index. The caller holds the DDL lock. */
-    static void checkLocalChange(CollectionRow collection, BsonDocument command) {
+    static void checkLocalChange(CollectionRow collection, BsonDocument command) { if (SearchIndexChange.isOne(command)) { return; }
         for (BsonValue spec :
                 collection.isUnsplittable() ? new BsonArray() : command.getArray("indexes", new BsonArray())) {
             checkUnique(collection, spec.asDocument(), StoredGlobalIndex::isSettled);

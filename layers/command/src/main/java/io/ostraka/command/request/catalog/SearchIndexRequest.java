@@ -1,0 +1,40 @@
+package io.ostraka.command.request.catalog;
+
+import org.jspecify.annotations.NullMarked;
+import org.bson.BsonArray;
+import org.bson.BsonString;
+import io.ostraka.command.dispatch.Fields;
+import org.bson.BsonDocument;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+/**
+ * A command that creates, updates or drops search indexes.
+ *
+ * @param command its name and own fields, which are validated against the collection
+ */
+@NullMarked
+public record SearchIndexRequest(Namespace namespace, BsonDocument command) {
+    public static SearchIndexRequest parseCreate(Fields fields) {
+        SearchIndexRequest request = parse(fields);
+        request.command.put("indexes", new BsonArray(fields.requiredDocuments("indexes").stream().map(RawDocument::toBson).toList()));
+        return request;
+    }
+
+    public static SearchIndexRequest parseUpdate(Fields fields) {
+        SearchIndexRequest request = parse(fields, "name", "id", "type");
+        request.command.put("definition", fields.requiredDocument("definition").toBson());
+        return request;
+    }
+
+    public static SearchIndexRequest parseDrop(Fields fields) {
+        return parse(fields, "name", "id");
+    }
+
+    private static SearchIndexRequest parse(Fields fields, String... strings) {
+        BsonDocument command = new BsonDocument(fields.body().firstName(), fields.own());
+        for (String name : strings) {
+            fields.string(name).ifPresent(value -> command.put(name, new BsonString(value)));
+        }
+        return new SearchIndexRequest(new Namespace(fields.database(), fields.collection()), command);
+    }
+}

@@ -1,0 +1,89 @@
+package io.ostraka.node.apply;
+
+import java.util.List;
+import io.ostraka.storage.Keys;
+import java.util.Arrays;
+import io.ostraka.storage.ReadView;
+import java.util.stream.IntStream;
+import java.util.Optional;
+import io.ostraka.storage.Rows;
+import org.jspecify.annotations.NullMarked;
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import io.ostraka.storage.Batch;
+import java.nio.LongBuffer;
+import io.ostraka.storage.Family;
+/**
+ * The numbers of the records that each proposal wrote in a collection with search indexes. It is stored with the writes and is the
+ * same on all members, so an index can resume from a position. Unlike the oplog, it covers clones, purges and hidden collections.
+ */
+@NullMarked
+public record RecordLog(int collection) {
+    /**
+     * The end of an entry.
+     *
+     * @param count the writes logged so far
+     * @param time the entry's cluster time, which distinguishes it from that of another history
+     */
+    public record Position(long count, long time) {}
+
+    /** The records that one proposal put or deleted. */
+    public record Written(Position end, List<Long> numbers) {}
+
+    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+    /** Returns the end of the log, if the collection has one. */
+    public Optional<Position> head(ReadView store) {
+        return Optional.ofNullable(store.get(Family.META, headKey())).map(stored -> new Position(Keys.getLong(stored, 0), Keys.getLong(stored, Long.BYTES)));
+    }
+
+    /** Whether the log has every entry after a position. */
+    public boolean continues(ReadView store, Position position) {
+        byte[] entry = store.get(Family.META, key(position.count()));
+        return entry != null && Keys.getLong(entry, 0) == position.time();
+    }
+
+    /** Returns the next entries, until they have {@code enough} numbers. */
+    public List<Written> after(ReadView store, Position position, int enough) {
+        List<Written> entries = new ArrayList<>();
+        try (Rows rows = store.rows(Family.META, key(position.count() + 1), key(Long.MAX_VALUE))) {
+            long count = position.count();
+            for (boolean found = rows.first(); found && count - position.count() < enough; found = rows.next()) {
+                count = Keys.getLong(rows.key(), PREFIX_BYTES);
+                LongBuffer value = ByteBuffer.wrap(rows.value()).asLongBuffer();
+                entries.add(new Written(new Position(count, value.get(0)), IntStream.range(1, value.limit()).mapToObj(value::get).toList()));
+            }
+        }
+        return entries;
+    }
+
+    /** Adds an entry. Only the one that starts a log may be empty. */
+    void append(Batch batch, ReadView store, long time, long[] numbers) {
+        byte[] head = batch.get(store, Family.META, headKey());
+        long count = (head == null ? 0 : Keys.getLong(head, 0)) + numbers.length;
+        ByteBuffer entry = ByteBuffer.allocate((1 + numbers.length) * Long.BYTES);
+        entry.asLongBuffer().put(time).put(numbers);
+        batch.put(Family.META, key(count), entry.array());
+        batch.put(Family.META, headKey(), ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putLong(time).array());
+    }
+
+    /** Deletes the entries before the one that ends at a position. */
+    void truncate(Batch batch, ReadView store, Position position) {
+        if (position.count() > 0 && continues(store, position)) {
+            batch.deleteRange(Family.META, key(0), key(position.count()));
+        }
+    }
+
+    void delete(Batch batch) {
+        batch.delete(Family.META, headKey());
+        batch.deleteRange(Family.META, key(0), key(Long.MAX_VALUE));
+    }
+
+    private byte[] headKey() {
+        return Arrays.copyOf(key(0), PREFIX_BYTES);
+    }
+
+    private byte[] key(long count) {
+        return ByteBuffer.allocate(PREFIX_BYTES + Long.BYTES).put((byte) 'w').putInt(collection).putLong(count).array();
+    }
+}

@@ -1,0 +1,52 @@
+package io.ostraka.node.command.index;
+
+import java.util.List;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.DefinitionLimit;
+import io.ostraka.node.write.WriteParts;
+import org.jspecify.annotations.NullMarked;
+import io.ostraka.core.operation.Operation;
+import org.bson.BsonDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.spec.CatalogSpecs;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.command.request.catalog.SearchIndexRequest;
+import io.ostraka.query.search.SearchIndexSpec;
+import io.ostraka.query.search.SearchIndexChange;
+import io.ostraka.query.search.SearchIndexSelector;
+/** Changes and lists the search indexes of a member's collections. Builds run in the background. */
+@NullMarked
+public record SearchIndexCommands(WriteParts parts) {
+    public List<Command<?>> all() {
+        return List.of(CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run), CatalogSpecs.UPDATE_SEARCH_INDEX.handle(this::run), CatalogSpecs.DROP_SEARCH_INDEX.handle(this::run));
+    }
+
+    private BsonDocument run(SearchIndexRequest request, Operation operation) {
+        Namespace namespace = request.namespace();
+        SearchIndexChange change = new SearchIndexChange(namespace, request.command());
+        SearchIndexChange.checkFormat(parts.format().getAsInt());
+        parts.guard().arrive(operation, namespace);
+        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+            parts.checkDdl(operation, namespace, existing);
+            CollectionEntry entry = existing.orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist.", namespace));
+            entry.checkIsCollection();
+            BsonDocument options = change.applyTo(entry.options());
+            DefinitionLimit.checkReplacement(parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+            changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
+            return true;
+        });
+        return change.reply();
+    }
+
+    /** Returns the documents of {@code $listSearchIndexes}. */
+    public List<RawDocument> list(SnapshotOpener.Opened opened, BsonDocument options) {
+        SearchIndexSelector selector = SearchIndexSelector.ofListing(options);
+        return opened.collection().stream().flatMap(collection -> SearchIndexSpec.allIn(collection.options()).stream().filter(selector::selects)
+                .map(index -> parts.views().search().status(collection, index).toListing(index))).toList();
+    }
+}

@@ -1,0 +1,172 @@
+package io.ostraka.search;
+
+import io.ostraka.node.catalog.ReadableCollection;
+import java.io.IOException;
+import java.util.Set;
+import io.ostraka.core.key.RecordId;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import java.util.Optional;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.storage.Rows;
+import java.util.HexFormat;
+import org.jspecify.annotations.NullMarked;
+import java.util.HashSet;
+import io.ostraka.node.view.View;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.core.log.LogEvent;
+import org.slf4j.LoggerFactory;
+import io.ostraka.core.file.Directories;
+import org.slf4j.Logger;
+import org.apache.lucene.util.IOUtils;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import io.ostraka.query.search.Mappings;
+import org.apache.lucene.store.NoLockFactory;
+import org.apache.lucene.store.NRTCachingDirectory;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.index.IndexNotFoundException;
+import java.io.Closeable;
+import org.apache.lucene.index.LeafReaderContext;
+import io.ostraka.node.apply.RecordLog;
+import org.apache.lucene.store.Directory;
+/**
+ * Writes the Lucene files of one index. Indexing a record replaces its earlier version, so any step can be repeated. One thread at a
+ * time may write, each with a snapshot no older than the last.
+ */
+@NullMarked
+final class IndexFeeder implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexFeeder.class);
+    private static final int STEP_BYTES = 16 << 20;
+
+    private final Mappings mappings;
+    private final Directory directory;
+    private final IndexWriter writer;
+    private volatile IndexCheckpoint checkpoint;
+    private @Nullable IndexCheckpoint committed;
+
+    /** Continues from the last commit if it is intact, and otherwise starts an empty index at {@code fresh}. */
+    IndexFeeder(Path path, Mappings mappings, IndexCheckpoint fresh, LongSupplier spareBytes) throws IOException {
+        this.mappings = mappings;
+        committed = verify(path).orElse(null);
+        if (committed == null) {
+            Directories.delete(path);
+        }
+        checkpoint = committed == null ? fresh : committed;
+        // A search after each write flushes tiny segments, most of which are merged before they reach the disk.
+        directory = new NRTCachingDirectory(open(path), 0.25, 1);
+        writer = new IndexWriter(directory, new IndexWriterConfig(Analyzers.OF_WRITER).setCodec(new SearchCodec(mappings)).setCommitOnClose(false)
+                .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS).setMaxFullFlushMergeWaitMillis(0)
+                .setMergePolicy(new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes)).setMergeScheduler(new SearchMergeScheduler()));
+    }
+
+    /** The member already locks its data directory. */
+    private static Directory open(Path path) throws IOException {
+        return new MMapDirectory(path, NoLockFactory.INSTANCE);
+    }
+
+    private static Optional<IndexCheckpoint> verify(Path path) {
+        try (Directory files = open(path); DirectoryReader reader = DirectoryReader.open(files)) {
+            for (LeafReaderContext segment : reader.leaves()) {
+                segment.reader().checkIntegrity();
+            }
+            return IndexCheckpoint.parse(reader.getIndexCommit().getUserData());
+        } catch (IndexNotFoundException _) {
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            LogEvent.log(LOG.atWarn(), 20_008_500, "The search index in {directory} is unreadable and will be rebuilt", path, e);
+            return Optional.empty();
+        }
+    }
+
+    IndexCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    /** Returns the position from which a restart would continue. */
+    Optional<RecordLog.Position> committedPosition() { return Optional.ofNullable(committed).map(IndexCheckpoint::position); }
+
+    /** Indexes the records of the next log entries as they are in a snapshot. */
+    void applyLog(View view, ReadableCollection collection) throws IOException {
+        long tag = IndexFields.keyTag(collection);
+        Set<Long> done = new HashSet<>();
+        long bytes = 0;
+        for (RecordLog.Written entry : new RecordLog(collection.ident()).after(view.store(), checkpoint.position(), SearchMergePolicy.FLUSH_DOCUMENTS)) {
+            for (long number : entry.numbers()) {
+                if (done.add(number)) {
+                    Optional<RawDocument> document = view.locate(collection, number).flatMap(id -> view.document(collection, id));
+                    if (document.isPresent()) {
+                        put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
+                        bytes += document.get().size();
+                    } else {
+                        writer.deleteDocuments(IndexFields.number(number));
+                    }
+                }
+            }
+            checkpoint = checkpoint.at(entry.end(), view);
+            if (bytes >= STEP_BYTES) {
+                break;
+            }
+        }
+    }
+
+    /** Takes a step of the build, or of storing a new shard key. Returns false if neither is needed. */
+    boolean scan(View view, ReadableCollection collection) throws IOException {
+        long tag = IndexFields.keyTag(collection);
+        if (tag != checkpoint.keyTag() && tag != 0 && checkpoint.built()) {
+            checkpoint = IndexCheckpoint.startScan(collection, checkpoint.position(), true);
+        }
+        if (!checkpoint.isScanning()) {
+            return false;
+        }
+        try (Rows records = new RecordStore(collection.ident()).sequentialRows(view.store())) {
+            boolean found = records.seek(HexFormat.of().parseHex(checkpoint.scanFrom()));
+            int count = 0;
+            for (long bytes = 0; found && count < SearchMergePolicy.FLUSH_DOCUMENTS && bytes < STEP_BYTES; found = records.next()) {
+                RawDocument document = RawDocument.of(records.value());
+                long number = RecordId.numberAtEnd(records.key());
+                BytesRef key = IndexFields.shardKey(collection, tag, document);
+                if (checkpoint.built()) {
+                    writer.updateBinaryDocValue(IndexFields.number(number), IndexFields.SHARD_KEY, key);
+                } else {
+                    put(number, key, document);
+                }
+                bytes += document.size();
+                count++;
+            }
+            checkpoint = checkpoint.afterScanning(count, found ? records.key() : new byte[0], view);
+        }
+        return true;
+    }
+
+    private void put(long number, BytesRef shardKey, RawDocument document) throws IOException {
+        writer.updateDocument(IndexFields.number(number), DocumentMapper.map(mappings, number, shardKey, document));
+    }
+
+    /** Flushes, and returns a reader unless {@code previous} is still current. */
+    @Nullable DirectoryReader refresh(@Nullable DirectoryReader previous) throws IOException {
+        return previous == null ? DirectoryReader.open(writer) : DirectoryReader.openIfChanged(previous, writer);
+    }
+
+    /** Starts the merges that had to wait for the build or for disk space. */
+    void merge() throws IOException {
+        writer.maybeMerge();
+    }
+
+    void commit() throws IOException {
+        if (!checkpoint.equals(committed) || writer.hasUncommittedChanges()) {
+            writer.setLiveCommitData(checkpoint.toCommitData().entrySet());
+            writer.commit();
+            committed = checkpoint;
+        }
+    }
+
+    /** Aborts merges and discards what is not committed. Open readers stay usable. */
+    @Override
+    public void close() {
+        IOUtils.closeWhileHandlingException(writer, directory);
+    }
+}

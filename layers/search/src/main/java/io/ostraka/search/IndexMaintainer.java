@@ -1,0 +1,170 @@
+package io.ostraka.search;
+
+import java.util.List;
+import java.nio.file.Files;
+import io.ostraka.node.catalog.CollectionEntry;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.LinkedHashSet;
+import java.util.concurrent.ConcurrentHashMap;
+import io.ostraka.core.memory.RestartingLoop;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import io.ostraka.node.catalog.CollectionTrait;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import java.util.HashSet;
+import io.ostraka.core.time.Bell;
+import java.util.HashMap;
+import io.ostraka.core.log.LogEvent;
+import java.util.Comparator;
+import org.slf4j.LoggerFactory;
+import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
+import io.ostraka.core.file.Directories;
+import org.slf4j.Logger;
+import io.ostraka.query.search.SearchIndexSpec;
+import io.ostraka.node.apply.RecordLog;
+/** Keeps a member's indexes in step with its catalog and its writes, on one thread that starts with the first index. Thread-safe. */
+@NullMarked
+final class IndexMaintainer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexMaintainer.class);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Rings after each step of any index. */
+    final Bell progress = new Bell();
+
+    private final SearchParts parts;
+    private final Bell work = new Bell();
+    private final Map<Integer, List<SearchIndex>> byCollection = new ConcurrentHashMap<>();
+    private final Map<Integer, RecordLog.Position> truncated = new HashMap<>();
+    private @Nullable Thread thread;
+    private volatile boolean closed;
+
+    IndexMaintainer(SearchParts parts) {
+        this.parts = parts;
+    }
+
+    synchronized void start() {
+        if (thread == null && !closed) {
+            thread = Thread.ofPlatform().daemon().name("search-indexer").start(new RestartingLoop(parts.clock(), this::run));
+        }
+    }
+
+    /** Ends the pause between two rounds. */
+    void wake() {
+        start();
+        work.ring();
+    }
+
+    Optional<SearchIndex> find(int ident, SearchIndexSpec spec) {
+        return of(ident).filter(index -> index.spec.equals(spec)).findFirst();
+    }
+
+    /** Returns the index that answers searches. An earlier definition does until its replacement is ready. */
+    Optional<SearchIndex> serving(int ident, SearchIndexSpec spec) {
+        Optional<SearchIndex> latest = find(ident, spec);
+        return latest.filter(SearchIndex::isReady)
+                .or(() -> of(ident).filter(index -> index.spec.name().equals(spec.name()) && index.spec.version() < spec.version() && index.isQueryable()).findFirst())
+                .or(() -> latest.filter(SearchIndex::isQueryable));
+    }
+
+    private Stream<SearchIndex> of(int ident) {
+        return byCollection.getOrDefault(ident, List.of()).stream();
+    }
+
+    private List<SearchIndex> all() {
+        return byCollection.values().stream().flatMap(List::stream).toList();
+    }
+
+    private void run() {
+        try {
+            for (CompletableFuture<Void> woken = work.next(); !closed; woken = work.next()) {
+                if (!round()) {
+                    var _ = parts.clock().await(woken, IDLE_NANOS);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean round() {
+        boolean more = false;
+        followCatalog();
+        for (SearchIndex index : all()) {
+            long began = parts.clock().nanos();
+            if (!closed && index.advance()) {
+                more = true;
+                parts.background().pace(began);
+            }
+        }
+        try {
+            if (!parts.views().files().isFrozen()) {
+                byCollection.forEach(this::truncateLog);
+                deleteUnusedFiles();
+            }
+        } catch (IOException | RuntimeException e) {
+            LogEvent.log(LOG.atWarn(), 20_008_504, "Cleaning up search indexes failed and will be retried", e);
+        }
+        return more;
+    }
+
+    private void followCatalog() {
+        Map<Integer, List<SearchIndex>> wanted = new HashMap<>();
+        Set<SearchIndex> unused = new HashSet<>(all());
+        for (CollectionEntry collection : parts.views().catalog().all(CollectionTrait.SEARCHABLE)) {
+            int ident = collection.ident();
+            Set<SearchIndex> indexes = new LinkedHashSet<>();
+            for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
+                indexes.add(find(ident, spec).orElseGet(() -> new SearchIndex(parts, ident, spec, progress)));
+                serving(ident, spec).ifPresent(indexes::add);
+            }
+            wanted.put(ident, List.copyOf(indexes));
+            unused.removeAll(indexes);
+        }
+        byCollection.putAll(wanted);
+        byCollection.keySet().retainAll(wanted.keySet());
+        truncated.keySet().retainAll(wanted.keySet());
+        unused.forEach(index -> index.close(false));
+    }
+
+    private void truncateLog(int ident, List<SearchIndex> indexes) {
+        List<RecordLog.Position> needed = indexes.stream().flatMap(index -> index.neededPosition().stream()).toList();
+        if (needed.size() == indexes.size()) {
+            RecordLog.Position oldest = Collections.min(needed, Comparator.comparingLong(RecordLog.Position::count));
+            if (!oldest.equals(truncated.put(ident, oldest))) {
+                parts.truncateLog().accept(new RecordLog(ident), oldest);
+            }
+        }
+    }
+
+    private void deleteUnusedFiles() throws IOException {
+        if (Files.exists(parts.directory())) {
+            Set<Path> used = all().stream().map(index -> index.path).collect(Collectors.toSet());
+            for (Path directory : Directories.list(parts.directory(), "[0-9]+-[0-9a-f]+")) {
+                if (!used.contains(directory)) {
+                    Directories.delete(directory);
+                }
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        work.ring();
+        try {
+            if (thread != null) {
+                thread.join();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        all().forEach(index -> index.close(true));
+    }
+}
