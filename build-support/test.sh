@@ -84,14 +84,14 @@ awk '
   { group = $1; if (group == "acceptance") { split($2, part, "."); group = "acceptance " part[4] }
     seconds[group] += $3; tests[group] += $4; skipped[group] += $6 }
   END { for (g in seconds) printf "  %-28s %7.1f s  %6d tests%s\n", g, seconds[g], tests[g], skipped[g] ? "  " skipped[g] " skipped" : "" }' "$times" | sort
-# The budgets stand in docs/testing.md; over by half is worth a look, and never a failure.
+# The budgets stand in docs/contributing/testing.md; over by half is worth a look, and never a failure.
 awk '
   NR == FNR { group = $1; if (group == "acceptance") { split($2, part, "."); group = "acceptance " part[4] }; seconds[group] += $3; next }
   /^\| [a-z]/ { n = split($0, cell, "|"); budget = cell[3] + 0; if (budget == 0) next
     names = cell[2]; prefix = ""; if (sub(/^ *acceptance /, "", names)) prefix = "acceptance "
     count = split(names, name, ","); spent = 0
     for (i = 1; i <= count; i++) { gsub(/^ +| +$/, "", name[i]); spent += seconds[prefix name[i]] }
-    if (spent > budget * 1.5) printf "  Warning: group%s took %.0f s; its budget is %d s\n", cell[2], spent, budget }' "$times" docs/testing.md
+    if (spent > budget * 1.5) printf "  Warning: group%s took %.0f s; its budget is %d s\n", cell[2], spent, budget }' "$times" docs/contributing/testing.md
 echo "  in all                       $(( $(date +%s) - started )) s, build and checks included"
 
 names=$(awk '$6 > 0 { print $2 }' "$times" | tr '\n' ' ')

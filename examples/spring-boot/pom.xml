@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A standalone project. docs/junit.md shows how to run it. -->
+<!-- A standalone project. docs/start/junit.md shows how to run it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

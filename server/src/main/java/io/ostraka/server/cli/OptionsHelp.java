@@ -13,6 +13,6 @@ final class OptionsHelp {
                         new OptionTable(program)
                                 .obeyed().stream().map(flag -> "  --" + flag).toList())
                 + "\n\nOther MongoDB 8.0 options are either ignored with a warning\n"
-                + "or rejected. docs/operations/options.md lists them all.\n";
+                + "or rejected. docs/reference/options.md lists them all.\n";
     }
 }

@@ -88,7 +88,7 @@ public final class OptionTable {
         return Spelling.nearest(name, keys ? byKey.keySet() : byFlag.keySet());
     }
 
-    /** The table as Markdown rows, for {@code docs/operations/options.md}. */
+    /** The table as Markdown rows, for {@code docs/reference/options.md}. */
     public static String markdown() {
         StringBuilder text = new StringBuilder("| Flag | YAML key | Program | Support |\n|---|---|---|---|\n");
         for (Option option : OPTIONS) {

@@ -172,6 +172,6 @@ final class BindingCheck {
     private String replacedMessage() {
         return "Replica set " + set.connectionString()
                 + " is detached from its cluster: its shard is bound to another replica set ID, as after a restore or recovery."
-                + " Check --dbpath. To use this data instead, run sh.addShard(). See docs/operations/recovery.md.";
+                + " Check --dbpath. To use this data instead, run sh.addShard(). See docs/runbooks/rejoin.md.";
     }
 }

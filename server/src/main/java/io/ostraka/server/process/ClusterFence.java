@@ -104,7 +104,7 @@ final class ClusterFence {
                 throw set.notPrimary();
             }
             throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
-                    "%s received a request for a shard, but %s. See docs/operations/recovery.md.",
+                    "%s received a request for a shard, but %s. See docs/runbooks/rejoin.md.",
                     set.connectionString(),
                     kind == MemberProcess.Kind.ALONE
                             ? "was started without --shardsvr"

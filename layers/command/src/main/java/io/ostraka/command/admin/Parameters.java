@@ -237,7 +237,7 @@ public final class Parameters {
                     20_001_006,
                     "Parameter {name} has no effect: {reason}",
                     name,
-                    "see docs/ignored-options.md");
+                    "see docs/reference/ignored-options.md");
         }
         return before;
     }

@@ -562,7 +562,7 @@ public final class Dispatcher {
 
     private static RawDocument help(Command<?> command) {
         return new RawBuilder()
-                .put("help", "help for: " + command.name() + " (see docs/compatibility.md)")
+                .put("help", "help for: " + command.name() + " (see docs/reference/commands.md)")
                 .build();
     }
 

@@ -2,7 +2,7 @@ package io.ostraka.command.dispatch;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Accepts command options that have no effect. A test requires a reason for each in {@code docs/ignored-options.md}. */
+/** Accepts command options that have no effect. A test requires a reason for each in {@code docs/reference/ignored-options.md}. */
 @NullMarked
 public final class IgnoredOptions {
     private IgnoredOptions() {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Options that MongoDB accepts and no parser here reads. Most are added by its router, and so appear in logs and in
- * replayed commands. A test requires each to be in {@code docs/ignored-options.md}.
+ * replayed commands. A test requires each to be in {@code docs/reference/ignored-options.md}.
  */
 @NullMarked
 public final class InternalOptions {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The waits that a user can meet, from which {@code docs/operations/timeouts.md} is generated. A new wait shares an entry if it
+ * The waits that a user can meet, from which {@code docs/reference/timeouts.md} is generated. A new wait shares an entry if it
  * can, and otherwise one of the existing periods. Polling intervals and the timeouts of background attempts that are retried do
  * not belong here.
  */
@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 public enum Timeouts {
     ADMISSION(
             Period.MINUTE,
-            "[Admission](limits.md#cpu), a [memory queue](limits.md#memory) that does not advance, or a thread for long computations",
+            "[Admission](limits.md#requests-and-connections), a [memory queue](limits.md#memory) that does not advance, or a thread for long computations",
             "`TemporarilyUnavailable`, `ExceededMemoryLimit` or `ExceededTimeLimit`, respectively"),
     STALLED_ADMISSION(
             Period.TEN_SECONDS,
             "Memory, while the queued messages keep others from being read",
             "`ExceededMemoryLimit`"),
-    FLOW_CONTROL(Period.FIVE_SECONDS, "[Flow control](deployment.md#flow-control)", "The write proceeds"),
+    FLOW_CONTROL(Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),
     LOCK(
             Period.FIVE_MINUTES,
             "A lock, also one of a prepared transaction or a [conflicting](ddl.md#conflicts) DDL operation or migration",
@@ -96,7 +96,7 @@ CONFIG_SERVERS(
             "The shard's error; the step is retried"),
     ROUTER_DRAIN(
             Period.FIFTEEN_SECONDS,
-            "The requests, cursors and transactions of [load-balanced](load-balancer.md) clients, when a router stops",
+            "The requests, cursors and transactions of [load-balanced](../operations/load-balancer.md) clients, when a router stops",
             "`InterruptedAtShutdown`, or a closed connection"),
     KEY_SAMPLE(
             Period.MINUTE,

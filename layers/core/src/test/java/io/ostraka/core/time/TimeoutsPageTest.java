@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TimeoutsPageTest {
-    private static final Path PAGE = Path.of("../../docs/operations/timeouts.md");
+    private static final Path PAGE = Path.of("../../docs/reference/timeouts.md");
 
     private static final String INTRODUCTION = """
             # Timeouts
@@ -33,8 +33,8 @@ class TimeoutsPageTest {
             `InterruptedDueToReplStateChange`; the write may still commit |
             | Further members that a write concern requires | `wtimeout` | `WriteConcernTimeout`; the write remains |
             | A transaction's commit to start | `transactionLifetimeLimitSeconds`, 60 s by default | The transaction aborts |
-            | A read at a past time | The [history window](../consistency.md#snapshot-history) | `SnapshotTooOld` |
-            | The heartbeats of a primary, or of its majority | The [election timeout](deployment.md#elections) | An election |
+            | A read at a past time | The [history window](../concepts/consistency.md#snapshot-history) | `SnapshotTooOld` |
+            | The heartbeats of a primary, or of its majority | The [election timeout](../concepts/replication.md#elections) | An election |
             """;
 
     @Test
@@ -51,7 +51,7 @@ class TimeoutsPageTest {
             Files.writeString(PAGE, page, StandardCharsets.UTF_8);
         }
         assertThat(Files.readString(PAGE, StandardCharsets.UTF_8))
-                .as("docs/operations/timeouts.md is generated: run this test with -Dtimeouts.write=true")
+                .as("docs/reference/timeouts.md is generated: run this test with -Dtimeouts.write=true")
                 .isEqualTo(page.toString());
     }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Turns measures into penalties. The weights are listed in {@code docs/shard-key-lab.md}. */
+/** Turns measures into penalties. The weights are listed in {@code docs/internals/lab.md}. */
 @NullMarked
 final class Scorer {
     private static final double SERIOUS_PENALTY = 0.15;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Describes a committed entry that cannot be applied in a file, and skips the entry once an operator has renamed that
- * file; see docs/operations/recovery.md. The name holds the entry's checksum, so it matches no other entry.
+ * file; see docs/runbooks/damaged-file.md. The name holds the entry's checksum, so it matches no other entry.
  */
 @NullMarked
 final class FailedEntries {
@@ -84,7 +84,7 @@ final class FailedEntries {
             cause.addSuppressed(e);
         }
         String message = "Cannot apply log entry " + entry.position().index() + ": " + cause + ". " + file
-                + " describes it; see docs/operations/recovery.md.";
+                + " describes it; see docs/runbooks/damaged-file.md.";
         LogEvent.log(LOG.atError(), 20_000_903, "{reason}", message);
         return new IllegalStateException(message, cause);
     }

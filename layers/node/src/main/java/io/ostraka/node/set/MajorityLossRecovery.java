@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns a member into a replica set of one after an operator has renamed its Raft log to {@code raft.recover}; see
- * docs/operations/recovery.md. The directory exists until the new configuration is stored, so a restart resumes the work.
+ * docs/runbooks/lost-majority.md. The directory exists until the new configuration is stored, so a restart resumes the work.
  */
 @NullMarked
 final class MajorityLossRecovery {
@@ -86,7 +86,7 @@ final class MajorityLossRecovery {
             throw new FolderRefused(
                     "The Raft log in " + RaftFolder.of(member) + " is missing, and replica set "
                             + known.config().name()
-                            + " has other members. Put it back or resync this member. If the others are lost for good, see docs/operations/recovery.md.");
+                            + " has other members. Put it back or resync this member. If the others are lost for good, see docs/runbooks/lost-majority.md.");
         }
     }
 

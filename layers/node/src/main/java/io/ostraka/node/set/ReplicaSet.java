@@ -631,7 +631,7 @@ public final class ReplicaSet {
     public CommandException notPrimary() {
         if (standalone.isMaintenance()) {
             return ErrorCode.OPERATION_FAILED.because(
-                    "This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
+                    "This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/runbooks/lost-majority.md.");
         }
         if (standalone.awaitsInitiate() || state() == MemberState.STARTUP) {
             return NOT_WRITABLE_PRIMARY.because("not primary: %s", HOW_TO_BEGIN);

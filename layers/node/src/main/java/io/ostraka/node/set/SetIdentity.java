@@ -96,7 +96,7 @@ public final class SetIdentity {
                         .map(restore -> " was restored, and is detached until the rest of that restore runs at "
                                 + String.join(", ", restore.peers()) + ".")
                         .orElse(" was recovered, copied or moved, and is detached from its cluster.")
-                + " To use it instead of the original, run sh.addShard() for a shard, or rejoinCluster for config servers. See docs/operations/recovery.md.";
+                + " To use it instead of the original, run sh.addShard() for a shard, or rejoinCluster for config servers. See docs/runbooks/rejoin.md.";
     }
 
     /** Runs on the primary of a shard or of the config servers, and returns once the replica set is attached. */

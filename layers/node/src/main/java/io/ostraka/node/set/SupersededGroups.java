@@ -103,7 +103,7 @@ public final class SupersededGroups {
             LogEvent.log(
                     LOG.atError(),
                     20_001_003,
-                    "A forced reconfiguration has replaced this member's replica set. Unless it kept this member, see docs/operations/recovery.md");
+                    "A forced reconfiguration has replaced this member's replica set. Unless it kept this member, see docs/runbooks/lost-majority.md");
             try {
                 Durable.replace(marker(set.parts().folder()), "");
             } catch (IOException e) {

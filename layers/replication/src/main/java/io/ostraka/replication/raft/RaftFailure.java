@@ -9,7 +9,7 @@ public final class RaftFailure extends RuntimeException {
 
     /** What to do about a member whose files are damaged. */
     static final String FILL_AGAIN =
-            "Resync this member: start it with an empty data directory. See docs/operations/recovery.md.";
+            "Resync this member: start it with an empty data directory. See docs/runbooks/lost-disk.md.";
 
     RaftFailure(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -240,6 +240,6 @@ public final class StoreIntegrity {
 
     public static IOException damaged(Path file, String problem) {
         return new IOException(
-                file + " " + problem + ". Resync this member or restore a backup; see docs/operations/recovery.md");
+                file + " " + problem + ". Resync this member or restore a backup; see docs/runbooks/damaged-file.md");
     }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code docs/compatibility.md} says what the tables hold. Run with {@code -Dcompatibility.write=true} to write it anew.
+ * {@code docs/reference/commands.md} says what the tables hold. Run with {@code -Dcompatibility.write=true} to write it anew.
  */
 @ExtendWith(SharedCluster.class)
 class CompatibilityTest {
@@ -45,7 +45,7 @@ class CompatibilityTest {
             "windows", "Window operators (in addition to accumulators)",
             "expressions", "Expressions");
 
-    private static final Path DOCUMENT = Path.of("../..", "docs", "compatibility.md");
+    private static final Path DOCUMENT = Path.of("../..", "docs/reference/commands.md");
 
     @TempDir
     Path folder;
@@ -57,7 +57,7 @@ class CompatibilityTest {
             Files.writeString(DOCUMENT, generated);
         }
         assertThat(Files.readString(DOCUMENT))
-                .as("docs/compatibility.md is generated: run this test with -Dcompatibility.write=true")
+                .as("docs/reference/commands.md is generated: run this test with -Dcompatibility.write=true")
                 .isEqualTo(generated);
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs in docs/java-api.md compile as they stand there, and do what they say. */
+/** The programs in docs/start/java-api.md compile as they stand there, and do what they say. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadmeTest {
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -29,7 +29,7 @@ class ReadmeTest {
 
     @Test
     void theFirstSessionInJavaRuns() throws IOException {
-        String readme = Files.readString(Path.of("../../docs/java-api.md"), StandardCharsets.UTF_8);
+        String readme = Files.readString(Path.of("../../docs/start/java-api.md"), StandardCharsets.UTF_8);
         List<String> programs =
                 PROGRAM.matcher(readme).results().map(found -> found.group(1)).toList();
         assertThat(programs).isNotEmpty();

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The subjects of docs/differences.md: the first cell of each table row, without backticks. */
+/** The subjects of docs/reference/differences.md: the first cell of each table row, without backticks. */
 public final class DocumentedDifferences {
     private DocumentedDifferences() {}
 
     public static Set<String> subjects() throws IOException {
-        return Files.readAllLines(Path.of("../../docs/differences.md"), StandardCharsets.UTF_8).stream()
+        return Files.readAllLines(Path.of("../../docs/reference/differences.md"), StandardCharsets.UTF_8).stream()
                 .filter(line -> line.startsWith("| "))
                 .map(line -> line.split("\\|", -1)[1].replace("`", "").strip())
                 .collect(Collectors.toSet());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Compares Ostraka with MongoDB on generated cases. See docs/reference-testing.md for the properties. */
+/** Compares Ostraka with MongoDB on generated cases. See docs/contributing/reference-testing.md for the properties. */
 @Tag("reference")
 class GeneratedCasesTest {
     private static final int BLOCK_SIZE = 40;
@@ -80,7 +80,7 @@ class GeneratedCasesTest {
                 .as("other error differences; %s", context)
                 .isLessThanOrEqualTo(report.total(CASES) / 100);
         subjects.removeAll(DocumentedDifferences.subjects());
-        assertThat(subjects).as("subjects missing from docs/differences.md").isEmpty();
+        assertThat(subjects).as("subjects missing from docs/reference/differences.md").isEmpty();
     }
 
     private void run(Family family, long cases) {

@@ -107,7 +107,7 @@ class OplogReplayTest {
         });
     }
 
-    /** See "Replay an oplog" in docs/operations/backup.md. */
+    /** See "Replay an oplog" in docs/internals/backup.md. */
     private static boolean isDocumented(String error) {
         return Stream.of("'convertToCapped'", "time-series collection: timeseries")
                 .anyMatch(error::contains);

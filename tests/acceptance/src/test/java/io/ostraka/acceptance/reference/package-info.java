@@ -1,2 +1,2 @@
-/** Differential tests against a running MongoDB, described in docs/reference-testing.md. */
+/** Differential tests against a running MongoDB, described in docs/contributing/reference-testing.md. */
 package io.ostraka.acceptance.reference;

@@ -28,7 +28,7 @@ class IgnoredOptionsTest {
                 }
             }
         }
-        String manual = Files.readString(Path.of("../..", "docs", "ignored-options.md"));
+        String manual = Files.readString(Path.of("../..", "docs/reference/ignored-options.md"));
         assertThat(options)
                 .contains("oplogReplay")
                 .allMatch(name -> manual.contains("`" + name + "`") || manual.contains("." + name + "`"));

@@ -95,7 +95,7 @@ class TidyTest {
 
     @Test
     void theOptionsPageIsTheTable() throws IOException {
-        Path page = ROOT.resolve("docs/operations/options.md");
+        Path page = ROOT.resolve("docs/reference/options.md");
         String should =
                 "# Options of mongod and mongos\n\nGenerated from `server/src/main/resources/io/ostraka/server/options/options.tsv`; "
                         + "`TidyTest` checks this page and writes the current version to `tests/acceptance/target/options.md`.\n\n"

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The guarantees of docs/consistency.md. */
+/** The guarantees of docs/concepts/consistency.md. */
 @Timeout(120)
 class ConsistencyTest {
     private SkewedCluster cluster;

@@ -34,7 +34,7 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Commands that change a collection's shard key while it stays available; see docs/changing-a-shard-key.md. A repeated request
+ * Commands that change a collection's shard key while it stays available; see docs/guides/changing-a-shard-key.md. A repeated request
  * waits for the running operation.
  */
 public final class ReshardCommands {

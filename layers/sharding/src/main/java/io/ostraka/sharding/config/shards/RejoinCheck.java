@@ -41,7 +41,7 @@ public final class RejoinCheck {
                             .filter(table -> covers(table, version.asDocument()))
                             .isEmpty()) {
                         throw ErrorCode.ILLEGAL_OPERATION.because(
-                                "Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/operations/recovery.md.",
+                                "Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/runbooks/rejoin.md.",
                                 shard.id(), namespace);
                     }
                 });
@@ -76,7 +76,7 @@ public final class RejoinCheck {
                             .filter(table -> table.rangesOf(shard).checksum() != reported.getValue())
                             .isPresent()) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or %s; see docs/operations/recovery.md.",
+                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or %s; see docs/runbooks/rejoin.md.",
                         shard, collection.namespace(), override);
             }
         }

@@ -29,7 +29,7 @@ record SelfRegistration(CatalogStore store) {
             }
             if (shard.set().equals(candidate.set()) || shard.id().equals(candidate.id())) {
                 throw ILLEGAL_OPERATION.because(
-                        "Replica set '%s' cannot register itself: shard '%s' exists, and this replica set does not have its data. See docs/operations/recovery.md.",
+                        "Replica set '%s' cannot register itself: shard '%s' exists, and this replica set does not have its data. See docs/runbooks/rejoin.md.",
                         candidate.set(), shard.id());
             }
         }

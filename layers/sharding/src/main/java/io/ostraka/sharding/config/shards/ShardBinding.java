@@ -42,7 +42,7 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
                 known.replicaSetId().isPresent() && !known.replicaSetId().equals(claimed.replicaSetId());
         if (authority == Authority.REPORT && (otherSet || claimed.configVersion() < known.configVersion())) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "Shard '%s' is bound to %s, and %s has %s. To replace the shard, run sh.addShard(); see docs/operations/recovery.md.",
+                    "Shard '%s' is bound to %s, and %s has %s. To replace the shard, run sh.addShard(); see docs/runbooks/rejoin.md.",
                     known.id(),
                     known.connectionString(),
                     primary,
