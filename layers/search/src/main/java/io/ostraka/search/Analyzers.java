@@ -1,53 +1,54 @@
 package io.ostraka.search;
 
-import java.util.concurrent.ConcurrentHashMap;
+import io.ostraka.query.search.AnalyzerName;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.analysis.Analyzer;
-import org.apache.lucene.analysis.fa.PersianAnalyzer;
-import org.apache.lucene.analysis.hi.HindiAnalyzer;
-import org.apache.lucene.analysis.pt.PortugueseAnalyzer;
-import org.apache.lucene.analysis.core.SimpleAnalyzer;
-import org.apache.lucene.analysis.tr.TurkishAnalyzer;
-import org.apache.lucene.analysis.FilteringTokenFilter;
-import org.apache.lucene.analysis.br.BrazilianAnalyzer;
-import org.apache.lucene.analysis.ckb.SoraniAnalyzer;
-import org.apache.lucene.analysis.cjk.CJKAnalyzer;
-import org.apache.lucene.analysis.no.NorwegianAnalyzer;
-import org.apache.lucene.analysis.it.ItalianAnalyzer;
-import org.apache.lucene.analysis.sv.SwedishAnalyzer;
-import org.apache.lucene.analysis.cz.CzechAnalyzer;
-import org.apache.lucene.index.IndexWriter;
-import org.apache.lucene.analysis.fi.FinnishAnalyzer;
-import org.apache.lucene.analysis.standard.StandardAnalyzer;
-import org.apache.lucene.analysis.ca.CatalanAnalyzer;
-import org.apache.lucene.analysis.hy.ArmenianAnalyzer;
-import org.apache.lucene.analysis.bn.BengaliAnalyzer;
-import org.apache.lucene.analysis.en.EnglishAnalyzer;
-import org.apache.lucene.analysis.fr.FrenchAnalyzer;
-import org.apache.lucene.analysis.es.SpanishAnalyzer;
-import org.apache.lucene.analysis.ga.IrishAnalyzer;
-import org.apache.lucene.analysis.ar.ArabicAnalyzer;
-import org.apache.lucene.analysis.core.WhitespaceAnalyzer;
-import org.apache.lucene.analysis.de.GermanAnalyzer;
-import org.apache.lucene.analysis.hu.HungarianAnalyzer;
-import org.apache.lucene.analysis.ro.RomanianAnalyzer;
-import org.apache.lucene.analysis.bg.BulgarianAnalyzer;
-import org.apache.lucene.analysis.nl.DutchAnalyzer;
 import org.apache.lucene.analysis.DelegatingAnalyzerWrapper;
-import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
-import org.apache.lucene.analysis.eu.BasqueAnalyzer;
-import org.apache.lucene.analysis.da.DanishAnalyzer;
+import org.apache.lucene.analysis.FilteringTokenFilter;
 import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.ar.ArabicAnalyzer;
+import org.apache.lucene.analysis.bg.BulgarianAnalyzer;
+import org.apache.lucene.analysis.bn.BengaliAnalyzer;
+import org.apache.lucene.analysis.br.BrazilianAnalyzer;
+import org.apache.lucene.analysis.ca.CatalanAnalyzer;
+import org.apache.lucene.analysis.cjk.CJKAnalyzer;
+import org.apache.lucene.analysis.ckb.SoraniAnalyzer;
+import org.apache.lucene.analysis.core.KeywordAnalyzer;
+import org.apache.lucene.analysis.core.SimpleAnalyzer;
+import org.apache.lucene.analysis.core.WhitespaceAnalyzer;
+import org.apache.lucene.analysis.cz.CzechAnalyzer;
+import org.apache.lucene.analysis.da.DanishAnalyzer;
+import org.apache.lucene.analysis.de.GermanAnalyzer;
+import org.apache.lucene.analysis.el.GreekAnalyzer;
+import org.apache.lucene.analysis.en.EnglishAnalyzer;
+import org.apache.lucene.analysis.es.SpanishAnalyzer;
+import org.apache.lucene.analysis.eu.BasqueAnalyzer;
+import org.apache.lucene.analysis.fa.PersianAnalyzer;
+import org.apache.lucene.analysis.fi.FinnishAnalyzer;
+import org.apache.lucene.analysis.fr.FrenchAnalyzer;
+import org.apache.lucene.analysis.ga.IrishAnalyzer;
+import org.apache.lucene.analysis.gl.GalicianAnalyzer;
+import org.apache.lucene.analysis.hi.HindiAnalyzer;
+import org.apache.lucene.analysis.hu.HungarianAnalyzer;
+import org.apache.lucene.analysis.hy.ArmenianAnalyzer;
 import org.apache.lucene.analysis.id.IndonesianAnalyzer;
+import org.apache.lucene.analysis.it.ItalianAnalyzer;
 import org.apache.lucene.analysis.lt.LithuanianAnalyzer;
 import org.apache.lucene.analysis.lv.LatvianAnalyzer;
-import org.apache.lucene.analysis.gl.GalicianAnalyzer;
-import org.apache.lucene.analysis.th.ThaiAnalyzer;
+import org.apache.lucene.analysis.nl.DutchAnalyzer;
+import org.apache.lucene.analysis.no.NorwegianAnalyzer;
+import org.apache.lucene.analysis.pt.PortugueseAnalyzer;
+import org.apache.lucene.analysis.ro.RomanianAnalyzer;
 import org.apache.lucene.analysis.ru.RussianAnalyzer;
-import org.apache.lucene.analysis.el.GreekAnalyzer;
-import org.apache.lucene.analysis.core.KeywordAnalyzer;
-import io.ostraka.query.search.AnalyzerName;
+import org.apache.lucene.analysis.standard.StandardAnalyzer;
+import org.apache.lucene.analysis.sv.SwedishAnalyzer;
+import org.apache.lucene.analysis.th.ThaiAnalyzer;
+import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
+import org.apache.lucene.analysis.tr.TurkishAnalyzer;
+import org.apache.lucene.index.IndexWriter;
+import org.jspecify.annotations.NullMarked;
+
 /** Splits text into terms. Each term starts with its path, so that several paths can share a Lucene field. Thread-safe. */
 @NullMarked
 final class Analyzers {
@@ -81,7 +82,8 @@ final class Analyzers {
     /** The caller must close the stream before this thread opens another. */
     static TokenStream tokens(AnalyzerName analyzer, String path, String text) {
         char[] prefix = prefix(path).toCharArray();
-        return new FilteringTokenFilter(LOADED.computeIfAbsent(analyzer, Analyzers::create).tokenStream("", text)) {
+        return new FilteringTokenFilter(
+                LOADED.computeIfAbsent(analyzer, Analyzers::create).tokenStream("", text)) {
             private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
 
             @Override
@@ -101,44 +103,44 @@ final class Analyzers {
 
     private static Analyzer create(AnalyzerName name) {
         return switch (name) {
-case ARABIC -> new ArabicAnalyzer();
-case ARMENIAN -> new ArmenianAnalyzer();
-case BASQUE -> new BasqueAnalyzer();
-case BENGALI -> new BengaliAnalyzer();
-case BRAZILIAN -> new BrazilianAnalyzer();
-case BULGARIAN -> new BulgarianAnalyzer();
-case CATALAN -> new CatalanAnalyzer();
-case CJK -> new CJKAnalyzer();
-case CZECH -> new CzechAnalyzer();
-case DANISH -> new DanishAnalyzer();
-case DUTCH -> new DutchAnalyzer();
-case ENGLISH -> new EnglishAnalyzer();
-case FINNISH -> new FinnishAnalyzer();
-case FRENCH -> new FrenchAnalyzer();
-case GALICIAN -> new GalicianAnalyzer();
-case GERMAN -> new GermanAnalyzer();
-case GREEK -> new GreekAnalyzer();
-case HINDI -> new HindiAnalyzer();
-case HUNGARIAN -> new HungarianAnalyzer();
-case INDONESIAN -> new IndonesianAnalyzer();
-case IRISH -> new IrishAnalyzer();
-case ITALIAN -> new ItalianAnalyzer();
-case KEYWORD -> new KeywordAnalyzer();
-case LATVIAN -> new LatvianAnalyzer();
-case LITHUANIAN -> new LithuanianAnalyzer();
-case NORWEGIAN -> new NorwegianAnalyzer();
-case PERSIAN -> new PersianAnalyzer();
-case PORTUGUESE -> new PortugueseAnalyzer();
-case ROMANIAN -> new RomanianAnalyzer();
-case RUSSIAN -> new RussianAnalyzer();
-case SIMPLE -> new SimpleAnalyzer();
-case SORANI -> new SoraniAnalyzer();
-case SPANISH -> new SpanishAnalyzer();
-case STANDARD -> new StandardAnalyzer();
-case SWEDISH -> new SwedishAnalyzer();
-case THAI -> new ThaiAnalyzer();
-case TURKISH -> new TurkishAnalyzer();
-case WHITESPACE -> new WhitespaceAnalyzer();
+            case ARABIC -> new ArabicAnalyzer();
+            case ARMENIAN -> new ArmenianAnalyzer();
+            case BASQUE -> new BasqueAnalyzer();
+            case BENGALI -> new BengaliAnalyzer();
+            case BRAZILIAN -> new BrazilianAnalyzer();
+            case BULGARIAN -> new BulgarianAnalyzer();
+            case CATALAN -> new CatalanAnalyzer();
+            case CJK -> new CJKAnalyzer();
+            case CZECH -> new CzechAnalyzer();
+            case DANISH -> new DanishAnalyzer();
+            case DUTCH -> new DutchAnalyzer();
+            case ENGLISH -> new EnglishAnalyzer();
+            case FINNISH -> new FinnishAnalyzer();
+            case FRENCH -> new FrenchAnalyzer();
+            case GALICIAN -> new GalicianAnalyzer();
+            case GERMAN -> new GermanAnalyzer();
+            case GREEK -> new GreekAnalyzer();
+            case HINDI -> new HindiAnalyzer();
+            case HUNGARIAN -> new HungarianAnalyzer();
+            case INDONESIAN -> new IndonesianAnalyzer();
+            case IRISH -> new IrishAnalyzer();
+            case ITALIAN -> new ItalianAnalyzer();
+            case KEYWORD -> new KeywordAnalyzer();
+            case LATVIAN -> new LatvianAnalyzer();
+            case LITHUANIAN -> new LithuanianAnalyzer();
+            case NORWEGIAN -> new NorwegianAnalyzer();
+            case PERSIAN -> new PersianAnalyzer();
+            case PORTUGUESE -> new PortugueseAnalyzer();
+            case ROMANIAN -> new RomanianAnalyzer();
+            case RUSSIAN -> new RussianAnalyzer();
+            case SIMPLE -> new SimpleAnalyzer();
+            case SORANI -> new SoraniAnalyzer();
+            case SPANISH -> new SpanishAnalyzer();
+            case STANDARD -> new StandardAnalyzer();
+            case SWEDISH -> new SwedishAnalyzer();
+            case THAI -> new ThaiAnalyzer();
+            case TURKISH -> new TurkishAnalyzer();
+            case WHITESPACE -> new WhitespaceAnalyzer();
         };
     }
 }

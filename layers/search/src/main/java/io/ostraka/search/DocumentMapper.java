@@ -1,28 +1,29 @@
 package io.ostraka.search;
 
-import java.util.List;
-import org.bson.BsonType;
-import java.util.Set;
 import io.ostraka.core.bson.RawCursor;
-import org.jspecify.annotations.Nullable;
 import io.ostraka.core.bson.RawDocument;
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import org.bson.BsonString;
-import java.util.HashSet;
-import org.bson.BsonValue;
-import org.apache.lucene.analysis.Analyzer;
 import io.ostraka.query.search.Mappings;
+import io.ostraka.query.search.ValueKind;
 import io.ostraka.query.search.Vectors;
-import org.apache.lucene.document.StringField;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.document.Field;
-import org.apache.lucene.document.NumericDocValuesField;
-import org.apache.lucene.document.KnnFloatVectorField;
-import org.apache.lucene.document.TextField;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.document.BinaryDocValuesField;
-import io.ostraka.query.search.ValueKind;
+import org.apache.lucene.document.Field;
+import org.apache.lucene.document.KnnFloatVectorField;
+import org.apache.lucene.document.NumericDocValuesField;
+import org.apache.lucene.document.StringField;
+import org.apache.lucene.document.TextField;
+import org.apache.lucene.util.BytesRef;
+import org.bson.BsonString;
+import org.bson.BsonType;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Converts one BSON document to Lucene fields. Single-use. */
 @NullMarked
 final class DocumentMapper {
@@ -83,12 +84,14 @@ final class DocumentMapper {
             addTerm(IndexFields.VALUES, IndexFields.value(path, value));
         }
         if (value instanceof BsonString string) {
-            mappings.text(path).ifPresent(text -> fields.add(new Field(IndexFields.text(mappings, path), string.getValue(), TextField.TYPE_NOT_STORED) {
-                @Override
-                public TokenStream tokenStream(Analyzer ofWriter, @Nullable TokenStream reusable) {
-                    return Analyzers.tokens(text.analyzer(), path, stringValue());
-                }
-            }));
+            mappings.text(path)
+                    .ifPresent(text -> fields.add(
+                            new Field(IndexFields.text(mappings, path), string.getValue(), TextField.TYPE_NOT_STORED) {
+                                @Override
+                                public TokenStream tokenStream(Analyzer ofWriter, @Nullable TokenStream reusable) {
+                                    return Analyzers.tokens(text.analyzer(), path, stringValue());
+                                }
+                            }));
         }
     }
 

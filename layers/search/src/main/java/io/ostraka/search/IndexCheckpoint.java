@@ -1,13 +1,14 @@
 package io.ostraka.search;
 
-import io.ostraka.node.view.View;
-import org.jspecify.annotations.NullMarked;
-import java.util.Optional;
-import java.util.Map;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.node.catalog.ReadableCollection;
-import java.util.HexFormat;
 import io.ostraka.node.apply.RecordLog;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.view.View;
+import io.ostraka.storage.RecordStore;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * What an index holds. It is stored with each Lucene commit.
  *
@@ -19,30 +20,57 @@ import io.ostraka.node.apply.RecordLog;
  * @param keyTag identifies the shard key that the scan stores
  */
 @NullMarked
-record IndexCheckpoint(RecordLog.Position position, long readTime, String scanFrom, long scanned, boolean built, long keyTag) {
+record IndexCheckpoint(
+        RecordLog.Position position, long readTime, String scanFrom, long scanned, boolean built, long keyTag) {
     static IndexCheckpoint startScan(ReadableCollection collection, RecordLog.Position position, boolean built) {
-        return new IndexCheckpoint(position, position.time(), HexFormat.of().formatHex(new RecordStore(collection.ident()).start()), 0, built, IndexFields.keyTag(collection));
+        return new IndexCheckpoint(
+                position,
+                position.time(),
+                HexFormat.of().formatHex(new RecordStore(collection.ident()).start()),
+                0,
+                built,
+                IndexFields.keyTag(collection));
     }
 
     /** Returns empty for the commit of another version. */
     static Optional<IndexCheckpoint> parse(Map<String, String> stored) {
-        return Optional.ofNullable(stored.get(IndexFields.VERSION)).map(text -> text.split(",", -1)).map(parts -> new IndexCheckpoint(
-                new RecordLog.Position(Long.parseLong(parts[0]), Long.parseLong(parts[1])), Long.parseLong(parts[6]), parts[2], Long.parseLong(parts[3]), Boolean.parseBoolean(parts[4]), Long.parseLong(parts[5])));
+        return Optional.ofNullable(stored.get(IndexFields.VERSION))
+                .map(text -> text.split(",", -1))
+                .map(parts -> new IndexCheckpoint(
+                        new RecordLog.Position(Long.parseLong(parts[0]), Long.parseLong(parts[1])),
+                        Long.parseLong(parts[6]),
+                        parts[2],
+                        Long.parseLong(parts[3]),
+                        Boolean.parseBoolean(parts[4]),
+                        Long.parseLong(parts[5])));
     }
 
     Map<String, String> toCommitData() {
-        return Map.of(IndexFields.VERSION, position.count() + "," + position.time() + "," + scanFrom + "," + scanned + "," + built + "," + keyTag + "," + readTime);
+        return Map.of(
+                IndexFields.VERSION,
+                position.count() + "," + position.time() + "," + scanFrom + "," + scanned + "," + built + "," + keyTag
+                        + "," + readTime);
     }
 
-    IndexCheckpoint at(RecordLog.Position next, View read) { return new IndexCheckpoint(next, read.time(), scanFrom, scanned, built, keyTag);
+    IndexCheckpoint at(RecordLog.Position next, View read) {
+        return new IndexCheckpoint(next, read.time(), scanFrom, scanned, built, keyTag);
     }
 
-    IndexCheckpoint afterScanning(int documents, byte[] nextKey, View read) { return new IndexCheckpoint(position, read.time(), HexFormat.of().formatHex(nextKey), scanned + documents, built || nextKey.length == 0, keyTag);
+    IndexCheckpoint afterScanning(int documents, byte[] nextKey, View read) {
+        return new IndexCheckpoint(
+                position,
+                read.time(),
+                HexFormat.of().formatHex(nextKey),
+                scanned + documents,
+                built || nextKey.length == 0,
+                keyTag);
     }
 
-    boolean isAheadOf(View view) { return Long.compareUnsigned(readTime, view.time()) > 0; }
+    boolean isAheadOf(View view) {
+        return Long.compareUnsigned(readTime, view.time()) > 0;
+    }
 
-boolean isScanning() {
+    boolean isScanning() {
         return !scanFrom.isEmpty();
     }
 }

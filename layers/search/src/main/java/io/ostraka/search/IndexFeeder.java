@@ -1,38 +1,39 @@
 package io.ostraka.search;
 
-import io.ostraka.node.catalog.ReadableCollection;
-import java.io.IOException;
-import java.util.Set;
-import io.ostraka.core.key.RecordId;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.util.Optional;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.storage.Rows;
-import java.util.HexFormat;
-import org.jspecify.annotations.NullMarked;
-import java.util.HashSet;
-import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.core.log.LogEvent;
-import org.slf4j.LoggerFactory;
 import io.ostraka.core.file.Directories;
-import org.slf4j.Logger;
-import org.apache.lucene.util.IOUtils;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.node.apply.RecordLog;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.search.Mappings;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexNotFoundException;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
-import io.ostraka.query.search.Mappings;
-import org.apache.lucene.store.NoLockFactory;
-import org.apache.lucene.store.NRTCachingDirectory;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.index.DirectoryReader;
-import org.apache.lucene.store.MMapDirectory;
-import org.apache.lucene.index.IndexNotFoundException;
-import java.io.Closeable;
 import org.apache.lucene.index.LeafReaderContext;
-import io.ostraka.node.apply.RecordLog;
 import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.NRTCachingDirectory;
+import org.apache.lucene.store.NoLockFactory;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.IOUtils;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Writes the Lucene files of one index. Indexing a record replaces its earlier version, so any step can be repeated. One thread at a
  * time may write, each with a snapshot no older than the last.
@@ -58,9 +59,15 @@ final class IndexFeeder implements Closeable {
         checkpoint = committed == null ? fresh : committed;
         // A search after each write flushes tiny segments, most of which are merged before they reach the disk.
         directory = new NRTCachingDirectory(open(path), 0.25, 1);
-        writer = new IndexWriter(directory, new IndexWriterConfig(Analyzers.OF_WRITER).setCodec(new SearchCodec(mappings)).setCommitOnClose(false)
-                .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS).setMaxFullFlushMergeWaitMillis(0)
-                .setMergePolicy(new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes)).setMergeScheduler(new SearchMergeScheduler()));
+        writer = new IndexWriter(
+                directory,
+                new IndexWriterConfig(Analyzers.OF_WRITER)
+                        .setCodec(new SearchCodec(mappings))
+                        .setCommitOnClose(false)
+                        .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS)
+                        .setMaxFullFlushMergeWaitMillis(0)
+                        .setMergePolicy(new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes))
+                        .setMergeScheduler(new SearchMergeScheduler()));
     }
 
     /** The member already locks its data directory. */
@@ -69,7 +76,8 @@ final class IndexFeeder implements Closeable {
     }
 
     private static Optional<IndexCheckpoint> verify(Path path) {
-        try (Directory files = open(path); DirectoryReader reader = DirectoryReader.open(files)) {
+        try (Directory files = open(path);
+                DirectoryReader reader = DirectoryReader.open(files)) {
             for (LeafReaderContext segment : reader.leaves()) {
                 segment.reader().checkIntegrity();
             }
@@ -77,7 +85,12 @@ final class IndexFeeder implements Closeable {
         } catch (IndexNotFoundException _) {
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
-            LogEvent.log(LOG.atWarn(), 20_008_500, "The search index in {directory} is unreadable and will be rebuilt", path, e);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_008_500,
+                    "The search index in {directory} is unreadable and will be rebuilt",
+                    path,
+                    e);
             return Optional.empty();
         }
     }
@@ -87,17 +100,21 @@ final class IndexFeeder implements Closeable {
     }
 
     /** Returns the position from which a restart would continue. */
-    Optional<RecordLog.Position> committedPosition() { return Optional.ofNullable(committed).map(IndexCheckpoint::position); }
+    Optional<RecordLog.Position> committedPosition() {
+        return Optional.ofNullable(committed).map(IndexCheckpoint::position);
+    }
 
     /** Indexes the records of the next log entries as they are in a snapshot. */
     void applyLog(View view, ReadableCollection collection) throws IOException {
         long tag = IndexFields.keyTag(collection);
         Set<Long> done = new HashSet<>();
         long bytes = 0;
-        for (RecordLog.Written entry : new RecordLog(collection.ident()).after(view.store(), checkpoint.position(), SearchMergePolicy.FLUSH_DOCUMENTS)) {
+        for (RecordLog.Written entry : new RecordLog(collection.ident())
+                .after(view.store(), checkpoint.position(), SearchMergePolicy.FLUSH_DOCUMENTS)) {
             for (long number : entry.numbers()) {
                 if (done.add(number)) {
-                    Optional<RawDocument> document = view.locate(collection, number).flatMap(id -> view.document(collection, id));
+                    Optional<RawDocument> document =
+                            view.locate(collection, number).flatMap(id -> view.document(collection, id));
                     if (document.isPresent()) {
                         put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
                         bytes += document.get().size();
@@ -125,7 +142,9 @@ final class IndexFeeder implements Closeable {
         try (Rows records = new RecordStore(collection.ident()).sequentialRows(view.store())) {
             boolean found = records.seek(HexFormat.of().parseHex(checkpoint.scanFrom()));
             int count = 0;
-            for (long bytes = 0; found && count < SearchMergePolicy.FLUSH_DOCUMENTS && bytes < STEP_BYTES; found = records.next()) {
+            for (long bytes = 0;
+                    found && count < SearchMergePolicy.FLUSH_DOCUMENTS && bytes < STEP_BYTES;
+                    found = records.next()) {
                 RawDocument document = RawDocument.of(records.value());
                 long number = RecordId.numberAtEnd(records.key());
                 BytesRef key = IndexFields.shardKey(collection, tag, document);
@@ -147,7 +166,8 @@ final class IndexFeeder implements Closeable {
     }
 
     /** Flushes, and returns a reader unless {@code previous} is still current. */
-    @Nullable DirectoryReader refresh(@Nullable DirectoryReader previous) throws IOException {
+    @Nullable
+    DirectoryReader refresh(@Nullable DirectoryReader previous) throws IOException {
         return previous == null ? DirectoryReader.open(writer) : DirectoryReader.openIfChanged(previous, writer);
     }
 

@@ -1,17 +1,18 @@
 package io.ostraka.search;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.search.Mappings;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
-import io.ostraka.core.bson.RawDocument;
-import org.jspecify.annotations.NullMarked;
-import java.nio.ByteBuffer;
-import org.bson.BsonValue;
-import io.ostraka.node.catalog.ReadableCollection;
 import org.apache.lucene.index.Term;
-import io.ostraka.query.search.Mappings;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.Version;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** The fields and terms of the Lucene documents. A change needs a new {@link #VERSION}, which rebuilds all indexes. */
 @NullMarked
 final class IndexFields {
@@ -41,11 +42,15 @@ final class IndexFields {
     private IndexFields() {}
 
     static Term number(long number) {
-        return new Term(NUMBER, new BytesRef(ByteBuffer.allocate(Long.BYTES).putLong(number).array()));
+        return new Term(
+                NUMBER,
+                new BytesRef(ByteBuffer.allocate(Long.BYTES).putLong(number).array()));
     }
 
     static String text(Mappings mappings, String path) {
-        return mappings.isDeclared(path) ? "text:" + path : "dynamic:" + Math.floorMod(path.hashCode(), DYNAMIC_TEXT_FIELDS);
+        return mappings.isDeclared(path)
+                ? "text:" + path
+                : "dynamic:" + Math.floorMod(path.hashCode(), DYNAMIC_TEXT_FIELDS);
     }
 
     static BytesRef path(String path) {
@@ -53,23 +58,42 @@ final class IndexFields {
     }
 
     static BytesRef value(String path, BsonValue value) {
-        return term(Analyzers.prefix(path).getBytes(StandardCharsets.UTF_8), KeyString.of(value).bytes());
+        return term(
+                Analyzers.prefix(path).getBytes(StandardCharsets.UTF_8),
+                KeyString.of(value).bytes());
     }
 
     private static BytesRef term(byte[] start, byte[] end) {
-        byte[] term = ByteBuffer.allocate(start.length + end.length).put(start).put(end).array();
-        return new BytesRef(term.length <= MAX_TERM_BYTES ? term
-                : ByteBuffer.allocate(MAX_TERM_BYTES + Long.BYTES).put(term, 0, MAX_TERM_BYTES).putLong(hash(term)).array());
+        byte[] term = ByteBuffer.allocate(start.length + end.length)
+                .put(start)
+                .put(end)
+                .array();
+        return new BytesRef(
+                term.length <= MAX_TERM_BYTES
+                        ? term
+                        : ByteBuffer.allocate(MAX_TERM_BYTES + Long.BYTES)
+                                .put(term, 0, MAX_TERM_BYTES)
+                                .putLong(hash(term))
+                                .array());
     }
 
     /** Identifies a collection's shard key; 0 if it has none. */
     static long keyTag(ReadableCollection collection) {
-        return collection.ownership().map(owned -> hash(RawDocument.of(owned.key().toBson()).toByteArray())).orElse(0L);
+        return collection
+                .ownership()
+                .map(owned -> hash(RawDocument.of(owned.key().toBson()).toByteArray()))
+                .orElse(0L);
     }
 
     static BytesRef shardKey(ReadableCollection collection, long tag, RawDocument document) {
-        byte[] key = collection.ownership().map(owned -> owned.key().keyOfStored(document)).orElseGet(() -> new byte[0]);
-        return new BytesRef(ByteBuffer.allocate(Long.BYTES + key.length).putLong(tag).put(key).array());
+        byte[] key = collection
+                .ownership()
+                .map(owned -> owned.key().keyOfStored(document))
+                .orElseGet(() -> new byte[0]);
+        return new BytesRef(ByteBuffer.allocate(Long.BYTES + key.length)
+                .putLong(tag)
+                .put(key)
+                .array());
     }
 
     static long hash(byte[] bytes) {

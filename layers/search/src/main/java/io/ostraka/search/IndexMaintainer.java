@@ -1,39 +1,44 @@
 package io.ostraka.search;
 
-import java.util.List;
-import java.nio.file.Files;
-import io.ostraka.node.catalog.CollectionEntry;
-import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.LinkedHashSet;
-import java.util.concurrent.ConcurrentHashMap;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Bell;
+import io.ostraka.node.apply.RecordLog;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.query.search.SearchIndexSpec;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import io.ostraka.node.catalog.CollectionTrait;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import java.util.HashSet;
-import io.ostraka.core.time.Bell;
-import java.util.HashMap;
-import io.ostraka.core.log.LogEvent;
-import java.util.Comparator;
-import org.slf4j.LoggerFactory;
-import java.util.stream.Collectors;
-import java.util.concurrent.TimeUnit;
-import io.ostraka.core.file.Directories;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import io.ostraka.query.search.SearchIndexSpec;
-import io.ostraka.node.apply.RecordLog;
+import org.slf4j.LoggerFactory;
+
 /** Keeps a member's indexes in step with its catalog and its writes, on one thread that starts with the first index. Thread-safe. */
 @NullMarked
 final class IndexMaintainer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IndexMaintainer.class);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** After a crash, an index can be missing from the catalog until the log is replayed, so its files stay this long. */
+    private static final long REPLAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     /** Rings after each step of any index. */
     final Bell progress = new Bell();
@@ -42,16 +47,22 @@ final class IndexMaintainer implements AutoCloseable {
     private final Bell work = new Bell();
     private final Map<Integer, List<SearchIndex>> byCollection = new ConcurrentHashMap<>();
     private final Map<Integer, RecordLog.Position> truncated = new HashMap<>();
+    private final Set<Path> dropped = new HashSet<>();
+    private final Deadline replayed;
     private @Nullable Thread thread;
     private volatile boolean closed;
 
     IndexMaintainer(SearchParts parts) {
         this.parts = parts;
+        replayed = Deadline.in(parts.clock(), REPLAY_MILLIS);
     }
 
     synchronized void start() {
         if (thread == null && !closed) {
-            thread = Thread.ofPlatform().daemon().name("search-indexer").start(new RestartingLoop(parts.clock(), this::run));
+            thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("search-indexer")
+                    .start(new RestartingLoop(parts.clock(), this::run));
         }
     }
 
@@ -69,7 +80,11 @@ final class IndexMaintainer implements AutoCloseable {
     Optional<SearchIndex> serving(int ident, SearchIndexSpec spec) {
         Optional<SearchIndex> latest = find(ident, spec);
         return latest.filter(SearchIndex::isReady)
-                .or(() -> of(ident).filter(index -> index.spec.name().equals(spec.name()) && index.spec.version() < spec.version() && index.isQueryable()).findFirst())
+                .or(() -> of(ident)
+                        .filter(index -> index.spec.name().equals(spec.name())
+                                && index.spec.version() < spec.version()
+                                && index.isQueryable())
+                        .findFirst())
                 .or(() -> latest.filter(SearchIndex::isQueryable));
     }
 
@@ -130,11 +145,16 @@ final class IndexMaintainer implements AutoCloseable {
         byCollection.putAll(wanted);
         byCollection.keySet().retainAll(wanted.keySet());
         truncated.keySet().retainAll(wanted.keySet());
-        unused.forEach(index -> index.close(false));
+        for (SearchIndex index : unused) {
+            index.close(false);
+            dropped.add(index.path);
+        }
     }
 
     private void truncateLog(int ident, List<SearchIndex> indexes) {
-        List<RecordLog.Position> needed = indexes.stream().flatMap(index -> index.neededPosition().stream()).toList();
+        List<RecordLog.Position> needed = indexes.stream()
+                .flatMap(index -> index.neededPosition().stream())
+                .toList();
         if (needed.size() == indexes.size()) {
             RecordLog.Position oldest = Collections.min(needed, Comparator.comparingLong(RecordLog.Position::count));
             if (!oldest.equals(truncated.put(ident, oldest))) {
@@ -147,11 +167,12 @@ final class IndexMaintainer implements AutoCloseable {
         if (Files.exists(parts.directory())) {
             Set<Path> used = all().stream().map(index -> index.path).collect(Collectors.toSet());
             for (Path directory : Directories.list(parts.directory(), "[0-9]+-[0-9a-f]+")) {
-                if (!used.contains(directory)) {
+                if (!used.contains(directory) && (dropped.contains(directory) || replayed.hasPassed())) {
                     Directories.delete(directory);
                 }
             }
         }
+        dropped.clear();
     }
 
     @Override

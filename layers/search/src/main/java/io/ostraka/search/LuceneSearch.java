@@ -1,25 +1,26 @@
 package io.ostraka.search;
 
-import java.nio.file.Files;
-import io.ostraka.node.catalog.CollectionEntry;
-import java.util.concurrent.CompletableFuture;
-import io.ostraka.node.catalog.Catalog;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Ownership;
-import java.util.Optional;
-import io.ostraka.node.catalog.CollectionTrait;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.query.run.RunContext;
 import io.ostraka.core.time.Timeouts;
-import java.util.concurrent.TimeUnit;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.query.run.DocumentStream;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.view.SearchService;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.SearchIndexChange;
-import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchIndexSpec;
+import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchQuery;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
 /** The search indexes of one member. Without any, it has no thread or file. Thread-safe. */
 @NullMarked
 public final class LuceneSearch implements SearchService, AutoCloseable {
@@ -49,7 +50,12 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     public DocumentStream search(ReadableCollection routed, SearchQuery query, RunContext context) {
         Opened opened = open(routed, query.index(), context.interruption());
         try {
-            SearchResults results = new SearchResults(opened.index(), opened.snapshot(), current(routed, opened.snapshot().view.catalog()).withOwnership(routed.ownership()), query, context);
+            SearchResults results = new SearchResults(
+                    opened.index(),
+                    opened.snapshot(),
+                    current(routed, opened.snapshot().view.catalog()).withOwnership(routed.ownership()),
+                    query,
+                    context);
             context.interruption().began(results);
             return results;
         } catch (RuntimeException e) {
@@ -60,52 +66,74 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
 
     /** Returns the collection in a later catalog, where it must still own the ranges that the request was routed for. */
     private static CollectionEntry current(ReadableCollection routed, Catalog catalog) {
-        Optional<CollectionEntry> now = catalog.byIdent(routed.ident()).filter(entry -> entry.uuid().equals(routed.uuid()));
+        Optional<CollectionEntry> now =
+                catalog.byIdent(routed.ident()).filter(entry -> entry.uuid().equals(routed.uuid()));
         if (now.isEmpty() && routed.ownership().isEmpty()) {
-            throw ErrorCode.QUERY_PLAN_KILLED.because("Collection %s was dropped during the search", routed.namespace());
+            throw ErrorCode.QUERY_PLAN_KILLED.because(
+                    "Collection %s was dropped during the search", routed.namespace());
         }
         return now.filter(entry -> keepsRanges(routed.ownership(), entry.ownership()))
-                .orElseThrow(() -> ErrorCode.STALE_CONFIG.because("Data of %s moved during the search. Retry the operation.", routed.namespace()));
+                .orElseThrow(() -> ErrorCode.STALE_CONFIG.because(
+                        "Data of %s moved during the search. Retry the operation.", routed.namespace()));
     }
 
     private static boolean keepsRanges(Optional<Ownership> before, Optional<Ownership> now) {
-        return before.equals(now) || now.isEmpty() || now.get().isPrepared()
-                || (before.isPresent() && before.get().key().equals(now.get().key()) && before.get().owned().asList().stream().allMatch(now.get().owned()::covers));
+        return before.equals(now)
+                || now.isEmpty()
+                || now.get().isPrepared()
+                || (before.isPresent()
+                        && before.get().key().equals(now.get().key())
+                        && before.get().owned().asList().stream()
+                                .allMatch(now.get().owned()::covers));
     }
 
     private Opened open(ReadableCollection routed, String name, RunContext.Interruption interruption) {
+        try {
+            return awaitSnapshot(routed, name, interruption);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw ErrorCode.INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown");
+        }
+    }
+
+    private Opened awaitSnapshot(ReadableCollection routed, String name, RunContext.Interruption interruption)
+            throws InterruptedException {
         long time = parts.views().time();
         Deadline built = Deadline.in(parts.clock(), Timeouts.SEARCH_BUILD.millis());
         Deadline caughtUp = Deadline.in(parts.clock(), Timeouts.SEARCH_CATCH_UP.millis());
         Runnable checkAlive = () -> {
             interruption.check();
             if (caughtUp.hasPassed()) {
-                throw ErrorCode.EXCEEDED_TIME_LIMIT.because("Search index '%s' of %s has not caught up with the writes. Retry later.", name, routed.namespace());
+                throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
+                        "Search index '%s' of %s has not caught up with the writes. Retry later.",
+                        name, routed.namespace());
             }
         };
         while (true) {
             checkAlive.run();
             CompletableFuture<Void> progress = indexes.progress.next();
-            SearchIndexSpec spec = SearchIndexSpec.allIn(current(routed, parts.views().catalog()).options()).stream().filter(each -> each.name().equals(name)).findFirst()
+            SearchIndexSpec spec = SearchIndexSpec.allIn(
+                            current(routed, parts.views().catalog()).options())
+                    .stream()
+                    .filter(each -> each.name().equals(name))
+                    .findFirst()
                     .orElseThrow(() -> SearchIndexChange.notFound(name, routed.namespace()));
             Optional<SearchIndex> serving = indexes.serving(routed.ident(), spec);
-            Optional<SearchSnapshot> snapshot = serving.flatMap(index -> index.trySnapshot(time, checkAlive));
+            Optional<SearchSnapshot> snapshot =
+                    serving.isEmpty() ? Optional.empty() : serving.get().trySnapshot(time, checkAlive);
             if (snapshot.isPresent()) {
                 return new Opened(serving.orElseThrow(), snapshot.get());
             }
             if (serving.isEmpty() && built.hasPassed()) {
                 SearchIndexStatus status = status(routed, spec);
-                throw ErrorCode.TEMPORARILY_UNAVAILABLE.because("Search index '%s' of %s is not queryable yet: %s, %d%%. Follow it with $listSearchIndexes. %s", name, routed.namespace(), status.phase(), status.progressPercent(), status.message());
+                throw ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                        "Search index '%s' of %s is not queryable yet: %s, %d%%. Follow it with $listSearchIndexes. %s",
+                        name, routed.namespace(), status.phase(), status.progressPercent(), status.message());
             }
             if (indexes.find(routed.ident(), spec).isEmpty()) {
                 indexes.wake();
             }
-            try {
-                var _ = indexes.progress.await(progress::isDone, parts.clock(), POLL_NANOS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw ErrorCode.INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown");
-            }
+            var _ = indexes.progress.await(progress::isDone, parts.clock(), POLL_NANOS);
         }
     }
 
@@ -116,13 +144,16 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
         if (index.filter(SearchIndex::isReady).isEmpty()) {
             indexes.wake();
         }
-        return index.map(found -> found.status(collection, queryable)).orElseGet(() -> new SearchIndexStatus(SearchIndexStatus.Phase.PENDING, queryable, 0, 0, 0, 0, 0, ""));
+        return index.map(found -> found.status(collection, queryable))
+                .orElseGet(() -> new SearchIndexStatus(SearchIndexStatus.Phase.PENDING, queryable, 0, 0, 0, 0, 0, ""));
     }
 
     @Override
     public void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption) {
         for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
-            if (indexes.serving(collection.ident(), spec).filter(index -> index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS).isEmpty()) {
+            if (indexes.serving(collection.ident(), spec)
+                    .filter(index -> index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS)
+                    .isEmpty()) {
                 open(collection, spec.name(), interruption).snapshot().close();
             }
         }

@@ -1,31 +1,32 @@
 package io.ostraka.search;
 
-import java.util.List;
-import java.io.IOException;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import java.util.Map;
 import io.ostraka.core.placement.KeyRanges;
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import io.ostraka.node.view.View;
-import java.nio.ByteBuffer;
 import io.ostraka.node.catalog.ReadableCollection;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.util.FixedBitSet;
-import org.apache.lucene.index.LeafReader;
-import org.apache.lucene.index.MultiReader;
-import org.apache.lucene.util.Bits;
+import io.ostraka.node.view.View;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.apache.lucene.index.BinaryDocValues;
+import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.FilterLeafReader;
-import java.util.WeakHashMap;
-import org.apache.lucene.index.SegmentReader;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.BinaryDocValues;
+import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Hides orphans from Lucene as if they were deleted, so that they displace no candidates. It misses the documents that were indexed
  * under another shard key, which {@link SearchResults} drops instead. Thread-safe.
@@ -45,7 +46,9 @@ final class OrphanFilter {
         long tag = IndexFields.keyTag(collection);
         List<LeafReader> segments = new ArrayList<>();
         for (LeafReaderContext segment : reader.leaves()) {
-            segments.add(new OwnedSegment(segment.reader(), orphans(segment.reader(), tag, collection.ownership().get().owned())));
+            segments.add(new OwnedSegment(
+                    segment.reader(),
+                    orphans(segment.reader(), tag, collection.ownership().get().owned())));
         }
         return new MultiReader(segments.toArray(LeafReader[]::new));
     }
@@ -54,14 +57,19 @@ final class OrphanFilter {
         IndexReader.CacheKey id = segment.getCoreCacheHelper().getKey();
         long generation = ((SegmentReader) segment).getSegmentInfo().getDocValuesGen();
         Cached known = cache.get(id);
-        if (known != null && known.keyTag() == tag && known.fieldGeneration() == generation && known.owned().equals(owned)) {
+        if (known != null
+                && known.keyTag() == tag
+                && known.fieldGeneration() == generation
+                && known.owned().equals(owned)) {
             return known.orphans();
         }
         FixedBitSet orphans = new FixedBitSet(segment.maxDoc());
         BinaryDocValues keys = DocValues.getBinary(segment, IndexFields.SHARD_KEY);
         while (keys.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
             BytesRef key = keys.binaryValue();
-            if (ByteBuffer.wrap(key.bytes).getLong(key.offset) == tag && !owned.contains(Arrays.copyOfRange(key.bytes, key.offset + Long.BYTES, key.offset + key.length))) {
+            if (ByteBuffer.wrap(key.bytes).getLong(key.offset) == tag
+                    && !owned.contains(
+                            Arrays.copyOfRange(key.bytes, key.offset + Long.BYTES, key.offset + key.length))) {
                 orphans.set(keys.docID());
             }
         }

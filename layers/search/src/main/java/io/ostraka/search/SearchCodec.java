@@ -1,20 +1,21 @@
 package io.ostraka.search;
 
+import io.ostraka.query.search.Mappings;
+import io.ostraka.query.search.Vectors;
 import java.io.IOException;
 import java.util.Objects;
-import org.jspecify.annotations.NullMarked;
-import org.apache.lucene.index.SegmentReadState;
+import java.util.concurrent.ForkJoinPool;
+import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
-import io.ostraka.query.search.Mappings;
-import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
-import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 import org.apache.lucene.codecs.lucene104.Lucene104HnswScalarQuantizedVectorsFormat;
-import io.ostraka.query.search.Vectors;
-import org.apache.lucene.codecs.KnnVectorsFormat;
-import java.util.concurrent.ForkJoinPool;
+import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
+import org.apache.lucene.index.SegmentReadState;
+import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
+import org.jspecify.annotations.NullMarked;
+
 /** Selects each vector field's format. The files are those of Lucene's default codec. */
 @NullMarked
 final class SearchCodec extends Lucene104Codec {
@@ -34,10 +35,18 @@ final class SearchCodec extends Lucene104Codec {
 
     @Override
     public KnnVectorsFormat getKnnVectorsFormatForField(String name) {
-        Mappings.VectorField field = Objects.requireNonNull(mappings.vectors().get(name.substring(IndexFields.VECTOR_PREFIX.length())));
+        Mappings.VectorField field =
+                Objects.requireNonNull(mappings.vectors().get(name.substring(IndexFields.VECTOR_PREFIX.length())));
         KnnVectorsFormat format = field.quantized()
-                ? new Lucene104HnswScalarQuantizedVectorsFormat(QuantizedByteVectorValues.ScalarEncoding.UNSIGNED_BYTE, field.maxEdges(), field.edgeCandidates(), WORKERS, HELPERS, GRAPH_THRESHOLD)
-                : new Lucene99HnswVectorsFormat(field.maxEdges(), field.edgeCandidates(), WORKERS, HELPERS, GRAPH_THRESHOLD);
+                ? new Lucene104HnswScalarQuantizedVectorsFormat(
+                        QuantizedByteVectorValues.ScalarEncoding.UNSIGNED_BYTE,
+                        field.maxEdges(),
+                        field.edgeCandidates(),
+                        WORKERS,
+                        HELPERS,
+                        GRAPH_THRESHOLD)
+                : new Lucene99HnswVectorsFormat(
+                        field.maxEdges(), field.edgeCandidates(), WORKERS, HELPERS, GRAPH_THRESHOLD);
         return new KnnVectorsFormat(format.getName()) {
             @Override
             public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {

@@ -1,39 +1,42 @@
 package io.ostraka.search;
 
-import io.ostraka.query.search.SearchIndexStatus.Phase;
-import io.ostraka.node.catalog.ReadableCollection;
-import java.io.IOException;
-import java.util.Objects;
-import io.ostraka.storage.directory.DiskState;
-import java.util.concurrent.locks.ReentrantLock;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.operation.Deadline;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
 import io.ostraka.core.bson.RawDocument;
-import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.time.Bell;
-import io.ostraka.node.view.View;
-import io.ostraka.core.log.LogEvent;
-import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.store.AlreadyClosedException;
-import io.ostraka.query.search.Mappings;
-import io.ostraka.query.search.SearchIndexStatus;
-import org.apache.lucene.search.TermQuery;
-import org.apache.lucene.index.SegmentReader;
-import org.apache.lucene.index.DirectoryReader;
-import org.apache.lucene.index.CorruptIndexException;
-import org.apache.lucene.index.LeafReaderContext;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.RunPermits;
 import io.ostraka.node.apply.RecordLog;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.search.Mappings;
 import io.ostraka.query.search.SearchIndexSpec;
+import io.ostraka.query.search.SearchIndexStatus;
+import io.ostraka.query.search.SearchIndexStatus.Phase;
+import io.ostraka.storage.directory.DiskState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.TermQuery;
+import org.apache.lucene.store.AlreadyClosedException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * One definition of one search index on this member. The background thread opens, builds and commits it. A search that finds it behind
  * the log indexes the rest itself. Thread-safe.
@@ -43,6 +46,7 @@ final class SearchIndex {
     private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
     private static final long COMMIT_MILLIS = 15_000;
     private static final long RETRY_MILLIS = 3_000;
+    private static final long POLL_MILLIS = 50;
 
     /** A reader with the checkpoint at which it was opened. */
     private record Published(DirectoryReader reader, IndexCheckpoint checkpoint) {}
@@ -56,7 +60,7 @@ final class SearchIndex {
     private final SearchParts parts;
     private final RecordLog log;
     private final Bell unlocked;
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writing = new ReentrantLock(true);
     private final AtomicReference<@Nullable SearchSnapshot> shared = new AtomicReference<>();
     private volatile @Nullable Published published;
     private volatile @Nullable Exception failure;
@@ -73,7 +77,10 @@ final class SearchIndex {
         this.spec = spec;
         this.unlocked = unlocked;
         mappings = spec.mappings();
-        path = parts.directory().resolve(ident + "-" + Long.toHexString(IndexFields.hash(RawDocument.of(spec.toBson()).toByteArray())));
+        path = parts.directory()
+                .resolve(ident + "-"
+                        + Long.toHexString(
+                                IndexFields.hash(RawDocument.of(spec.toBson()).toByteArray())));
         log = new RecordLog(ident);
         nextOpen = new Deadline(parts.clock(), parts.clock().nanos());
         nextCommit = Deadline.in(parts.clock(), COMMIT_MILLIS);
@@ -96,17 +103,26 @@ final class SearchIndex {
             share(null);
             Exception failed = failure;
             if (failed != null) {
-                LogEvent.log(LOG.atWarn(), 20_008_501, "Search index {index} failed, and will be verified and reopened", spec.name(), failed);
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_008_501,
+                        "Search index {index} failed, and will be verified and reopened",
+                        spec.name(),
+                        failed);
                 closeFiles();
                 nextOpen = Deadline.in(parts.clock(), RETRY_MILLIS);
-                failure = null; if (failed instanceof CorruptIndexException) { Directories.delete(path); }
+                failure = null;
+                if (failed instanceof CorruptIndexException) {
+                    Directories.delete(path);
+                }
             }
             if (parts.views().files().isFrozen() || !nextOpen.hasPassed()) {
                 return false;
             }
             try (View view = parts.views().open()) {
                 Optional<RecordLog.Position> head = log.head(view.store());
-                return head.isPresent() && advance(view, view.catalog().byIdent(ident).orElseThrow(), head.get());
+                return head.isPresent()
+                        && advance(view, view.catalog().byIdent(ident).orElseThrow(), head.get());
             }
         } catch (IOException | RuntimeException e) {
             var _ = fail(e);
@@ -118,14 +134,20 @@ final class SearchIndex {
 
     private boolean advance(View view, ReadableCollection collection, RecordLog.Position head) throws IOException {
         if (feeder == null) {
-            feeder = new IndexFeeder(path, mappings, IndexCheckpoint.startScan(collection, head, false), parts::spareBytes);
+            feeder = new IndexFeeder(
+                    path, mappings, IndexCheckpoint.startScan(collection, head, false), parts::spareBytes);
         }
         IndexFeeder open = feeder;
         if (open.checkpoint().isAheadOf(view)) {
             return false; // After a crash, the store replays its Raft log up to here.
         }
         if (!log.continues(view.store(), open.checkpoint().position())) {
-            LogEvent.log(LOG.atInfo(), 20_008_502, "Rebuilding search index {index} of {namespace}, because the data was replaced", spec.name(), collection.namespace());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_008_502,
+                    "Rebuilding search index {index} of {namespace}, because the data was replaced",
+                    spec.name(),
+                    collection.namespace());
             closeFiles();
             Directories.delete(path);
             return true;
@@ -136,8 +158,10 @@ final class SearchIndex {
         }
         // A build waits for its graphs if it has left many segments without one.
         Published before = published;
-        boolean scanned = parts.spareBytes() > 0 && (before == null || SearchMergePolicy.hasRoom(segmentSizes(before.reader()))) && open.scan(view, collection);
-        
+        boolean scanned = parts.spareBytes() > 0
+                && (before == null || SearchMergePolicy.hasRoom(segmentSizes(before.reader())))
+                && open.scan(view, collection);
+
         DirectoryReader reader = publish(open);
         open.merge();
         ready = ready || (open.checkpoint().built() && !SearchMergePolicy.hasBacklog(segmentSizes(reader)));
@@ -168,18 +192,23 @@ final class SearchIndex {
         return reader;
     }
 
-    /** Returns a snapshot of at least a cluster time, or empty if the caller must wait for another thread. */
-    Optional<SearchSnapshot> trySnapshot(long time, Runnable checkAlive) {
-        SearchSnapshot recent = shared.get();
-        if (recent != null && Long.compareUnsigned(recent.view.time(), time) >= 0 && recent.tryRetain()) {
-            return Optional.of(recent);
-        }
-        Optional<SearchSnapshot> current = pair(published, parts.views().open());
-        if (current.isPresent() || !writing.tryLock()) {
+    /** Returns a snapshot of at least a cluster time, or empty if the index is no longer queryable. */
+    Optional<SearchSnapshot> trySnapshot(long time, Runnable checkAlive) throws InterruptedException {
+        Optional<SearchSnapshot> current = existingSnapshot(time);
+        if (current.isPresent()) {
             return current;
         }
+        RunPermits.beginWait();
         try {
-            return feeder == null || !isQueryable() ? Optional.empty() : catchUp(feeder, checkAlive);
+            while (!writing.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                checkAlive.run();
+            }
+        } finally {
+            RunPermits.endWait();
+        }
+        try {
+            current = existingSnapshot(time);
+            return current.isPresent() || feeder == null || !isQueryable() ? current : catchUp(feeder, checkAlive);
         } catch (IOException | AlreadyClosedException e) {
             throw fail(e);
         } finally {
@@ -187,19 +216,29 @@ final class SearchIndex {
         }
     }
 
+    private Optional<SearchSnapshot> existingSnapshot(long time) {
+        SearchSnapshot recent = shared.get();
+        return recent != null && Long.compareUnsigned(recent.view.time(), time) >= 0 && recent.tryRetain()
+                ? Optional.of(recent)
+                : pair(published, parts.views().open());
+    }
+
     private Optional<SearchSnapshot> catchUp(IndexFeeder open, Runnable checkAlive) throws IOException {
         View view = parts.views().open();
         try {
             if (!log.continues(view.store(), open.checkpoint().position())) {
                 // The index was dropped or the data replaced. The background thread cleans up.
-unpublish(); view.close(); return Optional.empty();
+                unpublish();
+                view.close();
+                return Optional.empty();
             }
-            
+
             RecordLog.Position head = log.head(view.store()).orElseThrow();
             while (!open.checkpoint().position().equals(head)) {
                 checkAlive.run();
                 if (isDiskFull()) {
-                    throw ErrorCode.OUT_OF_DISK_SPACE.because("Search index '%s' cannot index recent writes. Free some disk space.", spec.name());
+                    throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                            "Search index '%s' cannot index recent writes. Free some disk space.", spec.name());
                 }
                 open.applyLog(view, view.catalog().byIdent(ident).orElseThrow());
             }
@@ -218,7 +257,11 @@ unpublish(); view.close(); return Optional.empty();
     private Optional<SearchSnapshot> pair(@Nullable Published candidate, View view) {
         SearchSnapshot snapshot = null;
         try {
-            if (candidate != null && candidate.checkpoint().built() && log.head(view.store()).equals(Optional.of(candidate.checkpoint().position())) && candidate.reader().tryIncRef()) {
+            if (candidate != null
+                    && candidate.checkpoint().built()
+                    && log.head(view.store())
+                            .equals(Optional.of(candidate.checkpoint().position()))
+                    && candidate.reader().tryIncRef()) {
                 snapshot = new SearchSnapshot(candidate.reader(), view);
             }
             return Optional.ofNullable(snapshot);
@@ -237,14 +280,21 @@ unpublish(); view.close(); return Optional.empty();
     CommandException fail(Exception cause) {
         lastError = String.valueOf(cause.getCause() == null ? cause : cause.getCause());
         failure = cause;
-        return ErrorCode.TEMPORARILY_UNAVAILABLE.because("Search index '%s' failed and is being recovered. Retry later. Cause: %s", spec.name(), lastError);
+        return ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                "Search index '%s' failed and is being recovered. Retry later. Cause: %s", spec.name(), lastError);
     }
 
     /** Returns the number of writes that are not searchable yet. */
     long pendingChanges() {
         Published now = published;
         try (View view = parts.views().open()) {
-            return now == null ? 0 : log.head(view.store()).map(head -> Math.max(0, head.count() - now.checkpoint().position().count())).orElse(0L);
+            return now == null
+                    ? 0
+                    : log.head(view.store())
+                            .map(head -> Math.max(
+                                    0,
+                                    head.count() - now.checkpoint().position().count()))
+                            .orElse(0L);
         }
     }
 
@@ -255,12 +305,16 @@ unpublish(); view.close(); return Optional.empty();
 
     SearchIndexStatus status(ReadableCollection collection, boolean queryable) {
         String error = lastError;
-        String message = error.isEmpty() && !isReady() && parts.spareBytes() == 0 ? "The build is waiting for disk space or for fsyncUnlock" : error;
+        String message = error.isEmpty() && !isReady() && parts.spareBytes() == 0
+                ? "The build is waiting for disk space or for fsyncUnlock"
+                : error;
         Published now = published;
         while (now != null && !now.reader().tryIncRef()) {
             now = published;
         }
-        Phase phase = !error.isEmpty() ? Phase.FAILED : now == null ? Phase.PENDING : isReady() ? Phase.READY : Phase.BUILDING;
+        Phase phase = !error.isEmpty()
+                ? Phase.FAILED
+                : now == null ? Phase.PENDING : isReady() ? Phase.READY : Phase.BUILDING;
         if (now == null) {
             return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, message);
         }
@@ -270,8 +324,22 @@ unpublish(); view.close(); return Optional.empty();
             for (LeafReaderContext segment : now.reader().leaves()) {
                 bytes += ((SegmentReader) segment.reader()).getSegmentInfo().sizeInBytes();
             }
-            long percent = now.checkpoint().built() ? 100 : Math.min(99, 100 * now.checkpoint().scanned() / Math.max(1, view.totals(collection).documents()));
-            return new SearchIndexStatus(phase, queryable || phase == Phase.READY, percent, owned.numDocs(), new IndexSearcher(owned).count(new TermQuery(IndexFields.MALFORMED)), pendingChanges(), bytes, message);
+            long percent = now.checkpoint().built()
+                    ? 100
+                    : Math.min(
+                            99,
+                            100
+                                    * now.checkpoint().scanned()
+                                    / Math.max(1, view.totals(collection).documents()));
+            return new SearchIndexStatus(
+                    phase,
+                    queryable || phase == Phase.READY,
+                    percent,
+                    owned.numDocs(),
+                    new IndexSearcher(owned).count(new TermQuery(IndexFields.MALFORMED)),
+                    pendingChanges(),
+                    bytes,
+                    message);
         } catch (IOException | AlreadyClosedException e) {
             throw fail(e);
         } finally {
@@ -287,7 +355,12 @@ unpublish(); view.close(); return Optional.empty();
                 feeder.commit();
             }
         } catch (IOException | RuntimeException e) {
-            LogEvent.log(LOG.atWarn(), 20_008_503, "Search index {index} will resume from its previous commit", spec.name(), e);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_008_503,
+                    "Search index {index} will resume from its previous commit",
+                    spec.name(),
+                    e);
         } finally {
             closeFiles();
             unlock();
@@ -299,9 +372,11 @@ unpublish(); view.close(); return Optional.empty();
         published = null;
         ready = false;
         share(null);
-        Optional.ofNullable(old).map(Published::reader).ifPresent(SearchSnapshot::release); }
+        Optional.ofNullable(old).map(Published::reader).ifPresent(SearchSnapshot::release);
+    }
 
-private void closeFiles() { unpublish();
+    private void closeFiles() {
+        unpublish();
         Optional.ofNullable(feeder).ifPresent(IndexFeeder::close);
         feeder = null;
     }

@@ -1,19 +1,20 @@
 package io.ostraka.search;
 
-import java.util.List;
+import io.ostraka.query.search.Mappings;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
-import java.util.Collection;
-import org.jspecify.annotations.NullMarked;
+import org.apache.lucene.index.FilterMergePolicy;
+import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.SegmentCommitInfo;
 import org.apache.lucene.index.SegmentInfos;
-import io.ostraka.query.search.Mappings;
-import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.TieredMergePolicy;
-import org.apache.lucene.index.FilterMergePolicy;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Flushed segments have no graph, so indexing is fast and a search compares all their vectors. This policy merges a backlog of them
  * at once, which builds their graph only once, and leaves the other segments to Lucene's tiered policy.
@@ -34,9 +35,16 @@ final class SearchMergePolicy extends FilterMergePolicy {
     private final LongSupplier spareBytes;
 
     SearchMergePolicy(Mappings mappings, BooleanSupplier building, LongSupplier spareBytes) {
-        super(new TieredMergePolicy().setSegmentsPerTier(5).setMaxMergedSegmentMB(mappings.vectors().values().stream()
-                .mapToLong(field -> maxVectors(field) * field.dimensions() * Float.BYTES).reduce(MAX_SEGMENT_BYTES, Math::min) / 1e6));
-        maxDocuments = mappings.vectors().values().stream().mapToLong(SearchMergePolicy::maxVectors).min().orElse(Long.MAX_VALUE);
+        super(new TieredMergePolicy()
+                .setSegmentsPerTier(5)
+                .setMaxMergedSegmentMB(mappings.vectors().values().stream()
+                                .mapToLong(field -> maxVectors(field) * field.dimensions() * Float.BYTES)
+                                .reduce(MAX_SEGMENT_BYTES, Math::min)
+                        / 1e6));
+        maxDocuments = mappings.vectors().values().stream()
+                .mapToLong(SearchMergePolicy::maxVectors)
+                .min()
+                .orElse(Long.MAX_VALUE);
         this.building = building;
         this.spareBytes = spareBytes;
     }
@@ -52,19 +60,26 @@ final class SearchMergePolicy extends FilterMergePolicy {
     }
 
     /** Whether a build may flush more segments before the merges catch up. */
-static boolean hasRoom(IntStream sizes) { return sizes.filter(size -> size <= FLUSH_DOCUMENTS).count() < 3 * MAX_SEGMENTS_AT_ONCE; }
+    static boolean hasRoom(IntStream sizes) {
+        return sizes.filter(size -> size <= FLUSH_DOCUMENTS).count() < 3 * MAX_SEGMENTS_AT_ONCE;
+    }
 
-@Override
-    public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context) throws IOException {
+    @Override
+    public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context)
+            throws IOException {
         List<SegmentCommitInfo> flushed = segments.asList().stream()
-                .filter(segment -> segment.info.maxDoc() <= FLUSH_DOCUMENTS && !context.getMergingSegments().contains(segment)).toList();
+                .filter(segment -> segment.info.maxDoc() <= FLUSH_DOCUMENTS
+                        && !context.getMergingSegments().contains(segment))
+                .toList();
         int atOnce = Math.clamp(maxDocuments / FLUSH_DOCUMENTS, 2, MAX_SEGMENTS_AT_ONCE);
         boolean backlog = hasBacklog(flushed.stream().mapToInt(segment -> segment.info.maxDoc()));
-        boolean mergingBacklog = hasBacklog(context.getMergingSegments().stream().mapToInt(segment -> segment.info.maxDoc()));
+        boolean mergingBacklog =
+                hasBacklog(context.getMergingSegments().stream().mapToInt(segment -> segment.info.maxDoc()));
         if (flushed.size() >= atOnce || (backlog && !mergingBacklog && !building.getAsBoolean())) {
             return fitting(List.of(new OneMerge(flushed.stream().limit(atOnce).toList())), context);
         }
-        MergeSpecification tiered = backlog || building.getAsBoolean() ? null : in.findMerges(trigger, segments, context);
+        MergeSpecification tiered =
+                backlog || building.getAsBoolean() ? null : in.findMerges(trigger, segments, context);
         return tiered == null ? null : fitting(tiered.merges, context);
     }
 

@@ -1,12 +1,13 @@
 package io.ostraka.search;
 
-import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.Semaphore;
-import org.apache.lucene.util.ThreadInterruptedException;
+import java.util.concurrent.TimeUnit;
 import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.MergePolicy;
+import org.apache.lucene.util.ThreadInterruptedException;
+import org.jspecify.annotations.NullMarked;
+
 /** Runs merges without ever stalling the writer, for which searches wait. All indexes of the JVM share the slots for large merges. */
 @NullMarked
 final class SearchMergeScheduler extends ConcurrentMergeScheduler {

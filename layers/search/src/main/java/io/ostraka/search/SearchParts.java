@@ -1,13 +1,14 @@
 package io.ostraka.search;
 
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.operation.BackgroundScheduler;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.RecordLog;
+import io.ostraka.node.view.Views;
+import io.ostraka.storage.directory.DiskMonitor;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
-import io.ostraka.core.time.Clock;
-import io.ostraka.storage.directory.DiskMonitor;
-import io.ostraka.node.view.Views;
-import io.ostraka.node.apply.RecordLog;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * What a member's search indexes depend on.
  *
@@ -15,7 +16,13 @@ import io.ostraka.node.apply.RecordLog;
  * @param truncateLog deletes the entries before a position
  */
 @NullMarked
-public record SearchParts(Path directory, Views views, BiConsumer<RecordLog, RecordLog.Position> truncateLog, DiskMonitor disk, BackgroundScheduler background, Clock clock) {
+public record SearchParts(
+        Path directory,
+        Views views,
+        BiConsumer<RecordLog, RecordLog.Position> truncateLog,
+        DiskMonitor disk,
+        BackgroundScheduler background,
+        Clock clock) {
     /** Returns the disk space that builds and merges may use now. */
     long spareBytes() {
         return views.files().isFrozen() ? 0 : disk.status().spareBytes();

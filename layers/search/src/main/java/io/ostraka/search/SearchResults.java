@@ -1,35 +1,36 @@
 package io.ostraka.search;
 
-import java.util.List;
-import java.io.IOException;
-import io.ostraka.core.key.RecordId;
-import org.jspecify.annotations.Nullable;
 import io.ostraka.core.bson.RawDocument;
-import java.util.Optional;
-import java.util.Collections;
-import io.ostraka.query.run.OperatorMemory;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.query.run.RunContext;
-import io.ostraka.node.view.View;
-import io.ostraka.query.run.Metadata;
-import java.util.ArrayDeque;
-import io.ostraka.query.run.Work;
-import java.util.Deque;
-import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.query.run.DocumentStream;
 import io.ostraka.core.error.ErrorCode;
-import java.io.UncheckedIOException;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.index.ReaderUtil;
-import org.apache.lucene.index.CorruptIndexException;
-import org.apache.lucene.index.NumericDocValues;
-import org.apache.lucene.search.ScoreDoc;
-import org.apache.lucene.index.DocValues;
-import org.apache.lucene.search.FuzzyTermsEnum;
-import org.apache.lucene.util.automaton.TooComplexToDeterminizeException;
-import org.apache.lucene.index.LeafReaderContext;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Work;
 import io.ostraka.query.search.SearchQuery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.search.FuzzyTermsEnum;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.ScoreDoc;
+import org.apache.lucene.util.automaton.TooComplexToDeterminizeException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Runs one search, and fetches its documents by descending score. It owns its snapshot. Not thread-safe. */
 @NullMarked
 final class SearchResults implements DocumentStream, Work {
@@ -52,7 +53,12 @@ final class SearchResults implements DocumentStream, Work {
     private long fetched;
 
     /** {@code collection} is that of the snapshot, with the ownership for which the request was routed. */
-    SearchResults(SearchIndex index, SearchSnapshot snapshot, ReadableCollection collection, SearchQuery query, RunContext context) {
+    SearchResults(
+            SearchIndex index,
+            SearchSnapshot snapshot,
+            ReadableCollection collection,
+            SearchQuery query,
+            RunContext context) {
         this.index = index;
         this.snapshot = snapshot;
         this.collection = collection;
@@ -76,8 +82,12 @@ final class SearchResults implements DocumentStream, Work {
                 }
             }
             return null;
-        } catch (IndexSearcher.TooManyClauses | FuzzyTermsEnum.FuzzyTermsException | TooComplexToDeterminizeException e) {
-            throw ErrorCode.BAD_VALUE.because("%s is too complex (%s). Use fewer words, paths or fuzzy expansions.", query.stageName(), e.getMessage());
+        } catch (IndexSearcher.TooManyClauses
+                | FuzzyTermsEnum.FuzzyTermsException
+                | TooComplexToDeterminizeException e) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "%s is too complex (%s). Use fewer words, paths or fuzzy expansions.",
+                    query.stageName(), e.getMessage());
         } catch (IOException | UncheckedIOException | IndexOutOfBoundsException e) {
             throw index.fail(e);
         }
@@ -95,13 +105,16 @@ final class SearchResults implements DocumentStream, Work {
         QueryTranslator translator = new QueryTranslator(query.index(), index.mappings, reader);
         switch (query) {
             case SearchQuery.ByText text -> {
-                Collections.addAll(page, searcher.searchAfter(last, translator.translate(text.operator()), pageSize).scoreDocs);
+                Collections.addAll(
+                        page, searcher.searchAfter(last, translator.translate(text.operator()), pageSize).scoreDocs);
                 last = page.peekLast();
                 exhausted = page.size() < pageSize;
                 pageSize = Math.min(MAX_PAGE, GROWTH * pageSize);
             }
             case SearchQuery.ByVector vector -> {
-                rank(vector, new VectorRanker(searcher, vector, translator, reader.numDocs() < snapshot.reader.numDocs()));
+                rank(
+                        vector,
+                        new VectorRanker(searcher, vector, translator, reader.numDocs() < snapshot.reader.numDocs()));
                 exhausted = true;
             }
         }
@@ -116,7 +129,8 @@ final class SearchResults implements DocumentStream, Work {
             holdHits(candidates);
             List<ScoreDoc> hits = ranker.nearest(count, candidates, context.interruption()::check);
             for (ScoreDoc hit : hits) {
-                if (page.size() < vector.limit() && (collection.ownership().isEmpty() || View.owns(collection, fetch(hit)))) {
+                if (page.size() < vector.limit()
+                        && (collection.ownership().isEmpty() || View.owns(collection, fetch(hit)))) {
                     page.add(hit);
                 }
             }
@@ -139,8 +153,10 @@ final class SearchResults implements DocumentStream, Work {
         LeafReaderContext segment = segments.get(ReaderUtil.subIndex(hit.doc, segments));
         NumericDocValues numbers = DocValues.getNumeric(segment.reader(), IndexFields.NUMBER);
         long number = numbers.advanceExact(hit.doc - segment.docBase) ? numbers.longValue() : 0;
-        return (number > 0 ? snapshot.view.locate(collection, number) : Optional.<RecordId>empty()).flatMap(id -> snapshot.view.document(collection, id))
-                .orElseThrow(() -> new CorruptIndexException("Record " + number + " does not exist", index.spec.name()));
+        return (number > 0 ? snapshot.view.locate(collection, number) : Optional.<RecordId>empty())
+                .flatMap(id -> snapshot.view.document(collection, id))
+                .orElseThrow(
+                        () -> new CorruptIndexException("Record " + number + " does not exist", index.spec.name()));
     }
 
     @Override

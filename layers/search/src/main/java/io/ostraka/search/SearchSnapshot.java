@@ -1,10 +1,11 @@
 package io.ostraka.search;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ostraka.node.view.View;
-import org.apache.lucene.util.IOUtils;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.util.IOUtils;
+import org.jspecify.annotations.NullMarked;
+
 /** A Lucene reader and a storage snapshot that hold the same documents. Each user closes it once. Thread-safe. */
 @NullMarked
 final class SearchSnapshot implements AutoCloseable {

@@ -1,11 +1,12 @@
 package io.ostraka.search;
 
+import io.ostraka.query.search.Mappings;
+import io.ostraka.query.search.Vectors;
+import org.apache.lucene.index.VectorSimilarityFunction;
+import org.apache.lucene.util.VectorUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.apache.lucene.util.VectorUtil;
-import io.ostraka.query.search.Mappings;
-import org.apache.lucene.index.VectorSimilarityFunction;
-import io.ostraka.query.search.Vectors;
+
 /** Translates between the similarities of a definition and Lucene's. */
 @NullMarked
 final class VectorSpace {

@@ -1,7 +1,5 @@
 package io.ostraka.server.process;
 
-import io.ostraka.search.LuceneSearch;
-import io.ostraka.search.SearchParts;
 import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
@@ -35,6 +33,8 @@ import io.ostraka.replication.raft.RaftLimits;
 import io.ostraka.replication.raft.RaftTimes;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.write.RoutedIndexWorker;
+import io.ostraka.search.LuceneSearch;
+import io.ostraka.search.SearchParts;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.config.ConfigServer;
@@ -124,7 +124,8 @@ public final class MemberProcess implements AutoCloseable {
     private final Foundation foundation;
     private final Settings settings;
     private final Member member;
-    private final LuceneSearch search; private final ClusterRole cluster;
+    private final LuceneSearch search;
+    private final ClusterRole cluster;
     private final boolean strictStandalone;
     private volatile Throwable failure;
     private boolean stopping;
@@ -134,7 +135,8 @@ public final class MemberProcess implements AutoCloseable {
         this.settings = settings;
         foundation = new Foundation(process, "mongod");
         CompletableFuture<ClusterClient> client = new CompletableFuture<>();
-        Member opened = null; LuceneSearch searching = null;
+        Member opened = null;
+        LuceneSearch searching = null;
         try {
             ShardGuard guard = new ShardGuard(settings.kind == Kind.CONFIG);
             opened = Member.openOrResync(
@@ -142,8 +144,16 @@ public final class MemberProcess implements AutoCloseable {
                     () -> Stamp.fresh(
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     error -> canResync(error, process.clock()));
-            member = opened; searching = new LuceneSearch(new SearchParts(settings.folder.resolve("search"), member.views(), member::truncate, member.diskMonitor(), member.background(), process.clock()));
-search = searching; member.views().useSearch(search);
+            member = opened;
+            searching = new LuceneSearch(new SearchParts(
+                    settings.folder.resolve("search"),
+                    member.views(),
+                    member::truncate,
+                    member.diskMonitor(),
+                    member.background(),
+                    process.clock()));
+            search = searching;
+            member.views().useSearch(search);
             member.parameters().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
@@ -166,12 +176,16 @@ search = searching; member.views().useSearch(search);
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             cluster.binding().ifPresent(binding -> foundation.everySecond(binding::retryInBackground));
             foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
-            foundation.everySecond(search::startIfNeeded); foundation.everySecond(() -> member.failure()
+            foundation.everySecond(search::startIfNeeded);
+            foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {
             client.completeExceptionally(e);
             foundation.close();
-            if (searching != null) { searching.close(); } if (opened != null) {
+            if (searching != null) {
+                searching.close();
+            }
+            if (opened != null) {
                 opened.close();
             }
             throw e;
@@ -438,7 +452,9 @@ search = searching; member.views().useSearch(search);
             return;
         }
         closed = true;
-        foundation.close(); search.close(); member.close();
+        foundation.close();
+        search.close();
+        member.close();
     }
 
     public MonitoredProcess monitored() {

@@ -1,7 +1,6 @@
 package io.ostraka.command.dispatch;
 
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
@@ -11,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -24,12 +22,14 @@ public final class CommandTable {
 
     /** Unsupported commands, with the reason or an alternative. */
     private static final Map<String, String> NEVER = never(Map.of(
-            "Server-side JavaScript is not supported; use an aggregation pipeline", "mapReduce mapreduce",
-            "Use the aggregation stage $listSearchIndexes", "listSearchIndexes", "Audit filters are not supported", "getAuditConfig setAuditConfig",
+            "Server-side JavaScript is not supported; use an aggregation pipeline",
+            "mapReduce mapreduce",
+            "Use the aggregation stage $listSearchIndexes",
+            "listSearchIndexes",
+            "Audit filters are not supported",
+            "getAuditConfig setAuditConfig",
             "Queryable Encryption is not supported; use client-side field level encryption",
-                    "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
-
-    
+            "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
 
     private static Map<String, String> never(Map<String, String> namesByReason) {
         Map<String, String> reasons = new HashMap<>();
@@ -81,7 +81,7 @@ public final class CommandTable {
     /** Returns a command, or throws CommandNotFound. */
     public Command<?> get(String spelling) {
         Command<?> command = bySpelling.get(spelling);
-        
+
         if (command == null) {
             String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
             CommandException error =

@@ -57,8 +57,15 @@ public final class StableApi {
 
     private static final Set<String> OF_INDEXES_OUTSIDE = Set.of("bucketSize", "storageEngine");
 
-    private static final Set<String> STAGES_OUTSIDE =
-            Set.of("$currentOp", "$indexStats", "$listLocalSessions", "$listSessions", "$planCacheStats", "$search", "$vectorSearch", "$listSearchIndexes");
+    private static final Set<String> STAGES_OUTSIDE = Set.of(
+            "$currentOp",
+            "$indexStats",
+            "$listLocalSessions",
+            "$listSessions",
+            "$planCacheStats",
+            "$search",
+            "$vectorSearch",
+            "$listSearchIndexes");
 
     private StableApi() {}
 

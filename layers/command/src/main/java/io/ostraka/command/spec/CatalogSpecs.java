@@ -1,6 +1,5 @@
 package io.ostraka.command.spec;
 
-import io.ostraka.command.request.catalog.SearchIndexRequest;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
@@ -24,6 +23,7 @@ import io.ostraka.command.request.catalog.ListCollectionsRequest;
 import io.ostraka.command.request.catalog.ListDatabasesRequest;
 import io.ostraka.command.request.catalog.ListIndexesRequest;
 import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.catalog.SearchIndexRequest;
 import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
@@ -77,11 +77,15 @@ public final class CatalogSpecs {
     public static final CommandSpec<Fields> SET_INDEX_COMMIT_QUORUM =
             CommandSpec.of("setIndexCommitQuorum", write("createIndex"));
 
-    public static final CommandSpec<SearchIndexRequest> CREATE_SEARCH_INDEXES = CommandSpec.of("createSearchIndexes", write("createSearchIndexes")).withParser(SearchIndexRequest::parseCreate);
-public static final CommandSpec<SearchIndexRequest> UPDATE_SEARCH_INDEX = CommandSpec.of("updateSearchIndex", write("updateSearchIndex")).withParser(SearchIndexRequest::parseUpdate);
-public static final CommandSpec<SearchIndexRequest> DROP_SEARCH_INDEX = CommandSpec.of("dropSearchIndex", write("dropSearchIndex")).withParser(SearchIndexRequest::parseDrop);
+    public static final CommandSpec<SearchIndexRequest> CREATE_SEARCH_INDEXES = CommandSpec.of(
+                    "createSearchIndexes", write("createSearchIndexes"))
+            .withParser(SearchIndexRequest::parseCreate);
+    public static final CommandSpec<SearchIndexRequest> UPDATE_SEARCH_INDEX =
+            CommandSpec.of("updateSearchIndex", write("updateSearchIndex")).withParser(SearchIndexRequest::parseUpdate);
+    public static final CommandSpec<SearchIndexRequest> DROP_SEARCH_INDEX =
+            CommandSpec.of("dropSearchIndex", write("dropSearchIndex")).withParser(SearchIndexRequest::parseDrop);
 
-private CatalogSpecs() {}
+    private CatalogSpecs() {}
 
     private static Namespace parseDrop(Fields fields) {
         CollectionUuid.parse(fields);

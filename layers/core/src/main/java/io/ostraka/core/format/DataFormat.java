@@ -54,8 +54,8 @@ public enum DataFormat {
     /** A proposal can carry records as a table file, and their oplog entries then omit the documents. */
     INGESTED_TABLES(7),
     /** Collection options can define search indexes, for which every member logs the changed records. */
-SEARCH_INDEXES(7),
-/** A new unique index pads short keys to the length that the Bloom filter covers. */
+    SEARCH_INDEXES(7),
+    /** A new unique index pads short keys to the length that the Bloom filter covers. */
     PADDED_UNIQUE_KEYS(7),
     /** Index definitions can list {@code bucketSize}, and an expiry on a text or geospatial index. */
     INERT_INDEX_OPTIONS(7);

@@ -18,7 +18,8 @@ public enum Timeouts {
             Period.TEN_SECONDS,
             "Memory, while the queued messages keep others from being read",
             "`ExceededMemoryLimit`"),
-    FLOW_CONTROL(Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),
+    FLOW_CONTROL(
+            Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),
     LOCK(
             Period.FIVE_MINUTES,
             "A lock, also one of a prepared transaction or a [conflicting](ddl.md#conflicts) DDL operation or migration",
@@ -33,9 +34,12 @@ public enum Timeouts {
             "A migration's critical section, or another operation's metadata refresh",
             "`ExceededTimeLimit`"),
     CLUSTER_TIME(Period.HALF_MINUTE, "`afterClusterTime`, or a prepared transaction's outcome", "`ExceededTimeLimit`"),
-    SEARCH_BUILD(Period.FIVE_SECONDS, "A search index that is being built or opened", "`TemporarilyUnavailable`; retry when it is `queryable`"),
-SEARCH_CATCH_UP(Period.MINUTE, "A search index that is behind the writes", "`ExceededTimeLimit`"),
-CONFIG_SERVERS(
+    SEARCH_BUILD(
+            Period.FIVE_SECONDS,
+            "A search index that is being built or opened",
+            "`TemporarilyUnavailable`; retry when it is `queryable`"),
+    SEARCH_CATCH_UP(Period.MINUTE, "A search index that is behind the writes", "`ExceededTimeLimit`"),
+    CONFIG_SERVERS(
             Period.HALF_MINUTE,
             "The config servers' reply, also for the defaults that a router's first write needs",
             "`ConfigServerUnreachable`"),

@@ -1,18 +1,19 @@
 package io.ostraka.node.apply;
 
-import java.util.List;
-import io.ostraka.storage.Keys;
-import java.util.Arrays;
-import io.ostraka.storage.ReadView;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import io.ostraka.storage.Rows;
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import io.ostraka.storage.Batch;
-import java.nio.LongBuffer;
 import io.ostraka.storage.Family;
+import io.ostraka.storage.Keys;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.Rows;
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The numbers of the records that each proposal wrote in a collection with search indexes. It is stored with the writes and is the
  * same on all members, so an index can resume from a position. Unlike the oplog, it covers clones, purges and hidden collections.
@@ -34,7 +35,8 @@ public record RecordLog(int collection) {
 
     /** Returns the end of the log, if the collection has one. */
     public Optional<Position> head(ReadView store) {
-        return Optional.ofNullable(store.get(Family.META, headKey())).map(stored -> new Position(Keys.getLong(stored, 0), Keys.getLong(stored, Long.BYTES)));
+        return Optional.ofNullable(store.get(Family.META, headKey()))
+                .map(stored -> new Position(Keys.getLong(stored, 0), Keys.getLong(stored, Long.BYTES)));
     }
 
     /** Whether the log has every entry after a position. */
@@ -51,7 +53,9 @@ public record RecordLog(int collection) {
             for (boolean found = rows.first(); found && count - position.count() < enough; found = rows.next()) {
                 count = Keys.getLong(rows.key(), PREFIX_BYTES);
                 LongBuffer value = ByteBuffer.wrap(rows.value()).asLongBuffer();
-                entries.add(new Written(new Position(count, value.get(0)), IntStream.range(1, value.limit()).mapToObj(value::get).toList()));
+                entries.add(new Written(
+                        new Position(count, value.get(0)),
+                        IntStream.range(1, value.limit()).mapToObj(value::get).toList()));
             }
         }
         return entries;
@@ -64,7 +68,10 @@ public record RecordLog(int collection) {
         ByteBuffer entry = ByteBuffer.allocate((1 + numbers.length) * Long.BYTES);
         entry.asLongBuffer().put(time).put(numbers);
         batch.put(Family.META, key(count), entry.array());
-        batch.put(Family.META, headKey(), ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putLong(time).array());
+        batch.put(
+                Family.META,
+                headKey(),
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putLong(time).array());
     }
 
     /** Deletes the entries before the one that ends at a position. */
@@ -84,6 +91,10 @@ public record RecordLog(int collection) {
     }
 
     private byte[] key(long count) {
-        return ByteBuffer.allocate(PREFIX_BYTES + Long.BYTES).put((byte) 'w').putInt(collection).putLong(count).array();
+        return ByteBuffer.allocate(PREFIX_BYTES + Long.BYTES)
+                .put((byte) 'w')
+                .putInt(collection)
+                .putLong(count)
+                .array();
     }
 }

@@ -247,9 +247,15 @@ public final class StateMachine implements ReplicatedState {
     }
 
     /** Deletes the entries that this member's search indexes no longer need. */
-public void truncate(RecordLog records, RecordLog.Position position) { writeDerived(batch -> { try (ReadView view = engine.read()) { records.truncate(batch, view, position); } }); }
+    public void truncate(RecordLog records, RecordLog.Position position) {
+        writeDerived(batch -> {
+            try (ReadView view = engine.read()) {
+                records.truncate(batch, view, position);
+            }
+        });
+    }
 
-/** Returns the idents of the dropped collections and indexes that the history still needs. */
+    /** Returns the idents of the dropped collections and indexes that the history still needs. */
     public Set<Integer> retainedIdents() {
         writing.lock();
         try {

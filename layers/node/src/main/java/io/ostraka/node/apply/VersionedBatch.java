@@ -1,6 +1,5 @@
 package io.ostraka.node.apply;
 
-import java.util.stream.LongStream;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +54,9 @@ final class VersionedBatch {
     private final List<byte[]> run = new ArrayList<>();
 
     /** The current proposal's entries for the {@link RecordLog}s. */
-private final Map<Integer, LongStream.Builder> logged = new HashMap<>();
+    private final Map<Integer, LongStream.Builder> logged = new HashMap<>();
 
-private Change.@Nullable Purge purge;
+    private Change.@Nullable Purge purge;
     private Catalog catalog;
     private long appliedTime;
     private long commitTime;
@@ -90,7 +90,10 @@ private Change.@Nullable Purge purge;
         PurgeHorizon.raise(batch, store, started.collection(), started.horizon());
     }
 
-    void endProposal() { logged.forEach((collection, numbers) -> new RecordLog(collection).append(batch, store, appliedTime, numbers.build().toArray())); logged.clear();
+    void endProposal() {
+        logged.forEach((collection, numbers) -> new RecordLog(collection)
+                .append(batch, store, appliedTime, numbers.build().toArray()));
+        logged.clear();
         batch.deleteRecordRun(run);
         run.clear();
         purge = null;
@@ -112,7 +115,10 @@ private Change.@Nullable Purge purge;
     }
 
     private void record(int collection, RecordId id, byte[] key, Layer.Below before, @Nullable RawDocument document) {
-        Counters now = touch(collection); if (isLogged(collection)) { logEntry(collection).add(id.number()); }
+        Counters now = touch(collection);
+        if (isLogged(collection)) {
+            logEntry(collection).add(id.number());
+        }
         if (needsUndo(collection, id)) {
             undo.add(
                     Family.RECORDS,
@@ -149,11 +155,24 @@ private Change.@Nullable Purge purge;
                 new Counters(
                         now.totals(), Math.max(now.lastRecord(), table.numbers().last()), now.deletedBytes()));
         batch.ingest(table);
-if (isLogged(table.ident())) { LongStream.iterate(table.numbers().first(), table.numbers()::contains, number -> number + table.numbers().stride()).forEach(logEntry(table.ident())); } }
+        if (isLogged(table.ident())) {
+            LongStream.iterate(
+                            table.numbers().first(),
+                            table.numbers()::contains,
+                            number -> number + table.numbers().stride())
+                    .forEach(logEntry(table.ident()));
+        }
+    }
 
-private boolean isLogged(int collection) { return catalog.byIdent(collection).filter(CollectionEntry::hasSearchIndexes).isPresent(); }
+    private boolean isLogged(int collection) {
+        return catalog.byIdent(collection)
+                .filter(CollectionEntry::hasSearchIndexes)
+                .isPresent();
+    }
 
-private LongStream.Builder logEntry(int collection) { return logged.computeIfAbsent(collection, _ -> LongStream.builder()); }
+    private LongStream.Builder logEntry(int collection) {
+        return logged.computeIfAbsent(collection, _ -> LongStream.builder());
+    }
 
     /** Applies a seal, which needs no undo records. The rows that it removes await compaction like deleted ones. */
     void seal(int collection, Seal seal) {
@@ -259,8 +278,14 @@ private LongStream.Builder logEntry(int collection) { return logged.computeIfAbs
             var _ = touch(collection);
         }
         Optional<CollectionEntry> before = catalog.byIdent(collection);
-        boolean wasLogged = isLogged(collection); catalog = catalog.with(change);
-if (!wasLogged && isLogged(collection)) { var _ = logEntry(collection); } else if (wasLogged && !isLogged(collection)) { logged.remove(collection); new RecordLog(collection).delete(batch); }
+        boolean wasLogged = isLogged(collection);
+        catalog = catalog.with(change);
+        if (!wasLogged && isLogged(collection)) {
+            var _ = logEntry(collection);
+        } else if (wasLogged && !isLogged(collection)) {
+            logged.remove(collection);
+            new RecordLog(collection).delete(batch);
+        }
         if (before.isEmpty()) {
             created.add(collection);
         }

@@ -18,8 +18,8 @@ public enum CollectionTrait {
     CAPPED,
     CLUSTERED,
     TIME_SERIES,
-/** Has a search index. */
-SEARCHABLE,
+    /** Has a search index. */
+    SEARCHABLE,
     VIEW;
 
     boolean appliesTo(CollectionEntry entry) {
@@ -35,7 +35,8 @@ SEARCHABLE,
             case CAPPED -> Values.isTrue(entry.options().get("capped", BsonBoolean.FALSE));
             case CLUSTERED -> entry.isClustered();
             case TIME_SERIES -> entry.isTimeSeries();
-            case SEARCHABLE -> entry.hasSearchIndexes(); case VIEW -> entry.isView();
+            case SEARCHABLE -> entry.hasSearchIndexes();
+            case VIEW -> entry.isView();
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.ostraka.node.catalog;
 
-import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.query.search.SearchIndexSpec;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNumber;
@@ -19,7 +19,8 @@ public final class ListedOptions {
     /** Returns a copy of stored options or of an index specification that MongoDB can restore. */
     public static BsonDocument of(BsonDocument stored) {
         BsonDocument listed = new BsonDocument();
-        listed.putAll(stored); listed.remove(SearchIndexSpec.OPTION);
+        listed.putAll(stored);
+        listed.remove(SearchIndexSpec.OPTION);
         if (stored.get("collation") instanceof BsonDocument collation) {
             BsonDocument portable = new BsonDocument();
             portable.putAll(collation);

@@ -1,6 +1,5 @@
 package io.ostraka.node.catalog;
 
-import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 
 import io.ostraka.core.key.HashVersion;
@@ -10,6 +9,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.IndexStore;
 import java.nio.ByteBuffer;
@@ -120,7 +120,9 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
         return indexes().getFirst();
     }
 
-default boolean hasSearchIndexes() { return options().containsKey(SearchIndexSpec.OPTION); }
+    default boolean hasSearchIndexes() {
+        return options().containsKey(SearchIndexSpec.OPTION);
+    }
 
     /** The UUID as binary of subtype 4. */
     default BsonBinary uuidValue() {

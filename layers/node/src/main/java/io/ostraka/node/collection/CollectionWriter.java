@@ -1,6 +1,5 @@
 package io.ostraka.node.collection;
 
-import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.COLLECTION_UUID_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_CANNOT_BE_SHARDED;
@@ -31,6 +30,7 @@ import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.output.OutCollection;
+import io.ostraka.query.search.SearchIndexSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.ostraka.node.command;
 
-import io.ostraka.node.command.index.SearchIndexCommands;
 import io.ostraka.command.admin.ConcernDefaults;
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.ProcessInfo;
@@ -26,6 +25,7 @@ import io.ostraka.node.command.index.GlobalIndexCommands;
 import io.ostraka.node.command.index.IndexStats;
 import io.ostraka.node.command.index.ListIndexesCommand;
 import io.ostraka.node.command.index.ReIndexCommand;
+import io.ostraka.node.command.index.SearchIndexCommands;
 import io.ostraka.node.command.maintenance.BackupCommands;
 import io.ostraka.node.command.maintenance.ClusterSettingsCommands;
 import io.ostraka.node.command.maintenance.CompactCommand;
@@ -216,7 +216,8 @@ public final class NodeCommands {
                 reading, member.views(), member::context, parts.cursors(), stages(parts), explaining, output);
         List<Command<?>> all = new ArrayList<>(
                 new PlanCacheCommands(member.views(), member.settings().address()).all());
-        all.addAll(new SearchIndexCommands(member.parts()).all()); all.addAll(new GlobalIndexCommands(member.parts(), member.transactions(), reading).all());
+        all.addAll(new SearchIndexCommands(member.parts()).all());
+        all.addAll(new GlobalIndexCommands(member.parts(), member.transactions(), reading).all());
         all.addAll(List.of(
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
@@ -281,7 +282,10 @@ public final class NodeCommands {
                 member.settings().address(),
                 member.settings().clock());
         stages.put("$indexStats", (opened, _, options, _) -> indexes.stage(opened, options));
-        stages.put("$listSearchIndexes", (opened, _, options, _) -> new SearchIndexCommands(member.parts()).list(opened, options)); PlanCacheCommands plans =
+        stages.put(
+                "$listSearchIndexes",
+                (opened, _, options, _) -> new SearchIndexCommands(member.parts()).list(opened, options));
+        PlanCacheCommands plans =
                 new PlanCacheCommands(member.views(), member.settings().address());
         stages.put("$planCacheStats", (opened, _, options, _) -> plans.stage(opened, options));
         CollectionStats stats = new CollectionStats(

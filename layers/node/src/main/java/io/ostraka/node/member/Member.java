@@ -1,6 +1,5 @@
 package io.ostraka.node.member;
 
-import io.ostraka.node.apply.RecordLog;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -17,6 +16,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.HistoryLimits;
+import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.backup.BackupCheckpoints;
@@ -344,9 +344,11 @@ public final class Member implements AutoCloseable {
     }
 
     /** Truncates a log of this member only. Does nothing under {@code fsyncLock}. */
-public void truncate(RecordLog log, RecordLog.Position position) { engine.files().unlessFrozen(() -> machine.truncate(log, position)); }
+    public void truncate(RecordLog log, RecordLog.Position position) {
+        engine.files().unlessFrozen(() -> machine.truncate(log, position));
+    }
 
-public BackgroundScheduler background() {
+    public BackgroundScheduler background() {
         return background;
     }
 

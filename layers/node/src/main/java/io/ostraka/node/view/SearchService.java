@@ -1,12 +1,13 @@
 package io.ostraka.node.view;
 
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.query.run.RunContext;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
+import io.ostraka.query.search.SearchQuery;
+import org.jspecify.annotations.NullMarked;
+
 /** A member's search indexes; see decision 85. Thread-safe. */
 @NullMarked
 public interface SearchService {

@@ -34,7 +34,7 @@ public final class Views {
     private final Learned learned;
 
     private volatile Optional<SearchService> search = Optional.empty();
-private volatile Map<Namespace, ShownCollection> shown = Map.of();
+    private volatile Map<Namespace, ShownCollection> shown = Map.of();
 
     public Views(Engine engine, StateMachine machine) {
         this.engine = engine;
@@ -49,11 +49,16 @@ private volatile Map<Namespace, ShownCollection> shown = Map.of();
     }
 
     /** Installs the search indexes, before the member serves requests. */
-public void useSearch(SearchService service) { search = Optional.of(service); }
+    public void useSearch(SearchService service) {
+        search = Optional.of(service);
+    }
 
-public SearchService search() { return search.orElseThrow(() -> ErrorCode.SEARCH_NOT_ENABLED.because("This database cannot have search indexes")); }
+    public SearchService search() {
+        return search.orElseThrow(
+                () -> ErrorCode.SEARCH_NOT_ENABLED.because("This database cannot have search indexes"));
+    }
 
-public StoreFiles files() {
+    public StoreFiles files() {
         return engine.files();
     }
 

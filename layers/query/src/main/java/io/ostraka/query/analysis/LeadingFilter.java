@@ -1,10 +1,10 @@
 package io.ostraka.query.analysis;
 
-import io.ostraka.query.search.SearchQuery;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +24,10 @@ public final class LeadingFilter {
         if (!pipeline.isEmpty() && pipeline.getFirst().get("$geoNear") instanceof BsonDocument near) {
             return near.get("query") instanceof BsonDocument query ? query : new BsonDocument();
         }
-        if (!pipeline.isEmpty() && SearchQuery.isStage(pipeline.getFirst())) { return ofSearch(pipeline.getFirst().toBson()); } boolean hasLateMatch =
+        if (!pipeline.isEmpty() && SearchQuery.isStage(pipeline.getFirst())) {
+            return ofSearch(pipeline.getFirst().toBson());
+        }
+        boolean hasLateMatch =
                 pipeline.stream().dropWhile(LeadingFilter::isMatch).anyMatch(LeadingFilter::isMatch);
         List<BsonDocument> filters = (hasLateMatch ? optimize(pipeline, variables) : pipeline)
                 .stream()
@@ -40,11 +43,16 @@ public final class LeadingFilter {
     }
 
     private static BsonDocument ofSearch(BsonDocument stage) {
-try { return SearchQuery.parse(stage.getFirstKey(), stage.values().iterator().next()).routingFilter(); } catch (CommandException _) {
-return new BsonDocument(); // Only MongoDB supports one of its operators.
-} }
+        try {
+            return SearchQuery.parse(
+                            stage.getFirstKey(), stage.values().iterator().next())
+                    .routingFilter();
+        } catch (CommandException _) {
+            return new BsonDocument(); // Only MongoDB supports one of its operators.
+        }
+    }
 
-private static boolean isMatch(RawDocument stage) {
+    private static boolean isMatch(RawDocument stage) {
         return stage.find("$match") != null;
     }
 

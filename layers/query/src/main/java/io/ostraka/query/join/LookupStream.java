@@ -1,7 +1,5 @@
 package io.ostraka.query.join;
 
-import io.ostraka.query.search.SearchQuery;
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.LOOKUP_TOO_BIG;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -12,6 +10,8 @@ import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
@@ -122,7 +122,8 @@ public final class LookupStream implements DocumentStream {
                     context);
         }
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
-        stage.equality().ifPresent(equality -> pipeline.add(sourceLength(pipeline), RawDocument.of(match(equality, document))));
+        stage.equality()
+                .ifPresent(equality -> pipeline.add(sourceLength(pipeline), RawDocument.of(match(equality, document))));
         DocumentStream matches = context.foreign().read(stage.from(), pipeline, variables.toLet());
         if (random == null) {
             random = matches.isRandom();
@@ -134,15 +135,19 @@ public final class LookupStream implements DocumentStream {
     }
 
     /** Returns the number of leading stages that produce the documents to join. */
-private static int sourceLength(List<RawDocument> pipeline) {
-    for (int i = pipeline.size() - 1; i >= 0; i--) {
-        RawDocument each = pipeline.get(i);
-        if (SearchQuery.isStage(each) || "$documents".equals(each.firstName()) || RankFusion.STEP.equals(each.firstName())) { return i + 1; }
+    private static int sourceLength(List<RawDocument> pipeline) {
+        for (int i = pipeline.size() - 1; i >= 0; i--) {
+            RawDocument each = pipeline.get(i);
+            if (SearchQuery.isStage(each)
+                    || "$documents".equals(each.firstName())
+                    || RankFusion.STEP.equals(each.firstName())) {
+                return i + 1;
+            }
+        }
+        return 0;
     }
-    return 0;
-}
 
-private RawDocument read(RawDocument document) {
+    private RawDocument read(RawDocument document) {
         RawBuilder found = new RawBuilder();
         int at = 0;
         try (DocumentStream stream = open(document)) {

@@ -35,7 +35,11 @@ final class FacetParser {
             "$out",
             "$planCacheStats",
             "$listSampledQueries",
-            "$querySettings", "$listSearchIndexes", "$rankFusion", "$search", "$vectorSearch",
+            "$querySettings",
+            "$listSearchIndexes",
+            "$rankFusion",
+            "$search",
+            "$vectorSearch",
             "$shardedDataDistribution");
 
     private FacetParser() {}

@@ -1,6 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NEGATIVE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NOT_NUMBER;
@@ -19,6 +18,7 @@ import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;

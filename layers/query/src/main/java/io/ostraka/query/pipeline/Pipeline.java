@@ -1,7 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.query.search.SearchQuery;
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.METADATA_MISSING;
 import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
@@ -24,6 +22,8 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.stage.SubPipeline;
@@ -53,17 +53,16 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             "$indexStats",
             "$listClusterCatalog",
             "$listLocalSessions",
-            "$listSampledQueries", "$listSearchIndexes",
+            "$listSampledQueries",
+            "$listSearchIndexes",
             "$listSessions",
             "$planCacheStats",
             "$querySettings",
             "$shardedDataDistribution");
 
-    
-
     /** Stages that MongoDB has, and why they are not here. */
-    private static final Map<String, String> ELSEWHERE = Map.of(
-            "$queryStats", "query statistics are not collected; use the profiler");
+    private static final Map<String, String> ELSEWHERE =
+            Map.of("$queryStats", "query statistics are not collected; use the profiler");
 
     public Pipeline {
         stages = List.copyOf(stages);
@@ -90,7 +89,12 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             if (stages.get(i) instanceof Stage.Match match && TextFilters.isIn(match.filter())) {
                 throw TEXT_NOT_FIRST.because("$match with $text is only allowed as the first pipeline stage");
             }
-            if (stages.get(i) instanceof Stage.Search search) { throw STAGE_MUST_BE_FIRST.because("%s is only valid as the first stage in a pipeline, so it cannot follow the stages of a view.", search.query().stageName()); } if (stages.get(i).comesFirst()) {
+            if (stages.get(i) instanceof Stage.Search search) {
+                throw STAGE_MUST_BE_FIRST.because(
+                        "%s is only valid as the first stage in a pipeline, so it cannot follow the stages of a view.",
+                        search.query().stageName());
+            }
+            if (stages.get(i).comesFirst()) {
                 throw ErrorCode.location(
                         stages.get(i) instanceof Stage.GeoNear ? 40603 : STAGE_MUST_BE_FIRST.number(),
                         "%s is only valid as the first stage in a pipeline.",
@@ -160,9 +164,13 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     }
 
     /** Returns the search that supplies the pipeline's input in place of a query. */
-public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFirst() instanceof Stage.Search search ? Optional.of(search.query()) : Optional.empty(); }
+    public Optional<SearchQuery> search() {
+        return !stages.isEmpty() && stages.getFirst() instanceof Stage.Search search
+                ? Optional.of(search.query())
+                : Optional.empty();
+    }
 
-/** All but the stage that writes. */
+    /** All but the stage that writes. */
     public Pipeline withoutWriter() {
         return writer().isEmpty() ? this : new Pipeline(stages.subList(0, stages.size() - 1));
     }
@@ -191,11 +199,16 @@ public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFi
         if (name.equals(Stage.SortKeys.NAME)) {
             return List.of(); // whoever reads this puts it there anew
         }
-        if (name.equals(RankFusion.STEP)) { return List.of(new Stage.Fusion(document.get(name))); } if (name.equals(Stage.Untold.NAME)) {
+        if (name.equals(RankFusion.STEP)) {
+            return List.of(new Stage.Fusion(document.get(name)));
+        }
+        if (name.equals(Stage.Untold.NAME)) {
             return List.of(new Stage.Untold());
         }
         StageParser.Reader reader = StageParser.TABLE.get(name);
-        if (name.equals("$searchMeta")) { throw SEARCH_NOT_ENABLED.because("$searchMeta is not supported. Use $search with $count or $facet."); }
+        if (name.equals("$searchMeta")) {
+            throw SEARCH_NOT_ENABLED.because("$searchMeta is not supported. Use $search with $count or $facet.");
+        }
         if (reader == null) {
             String reason = ELSEWHERE.get(name);
             throw UNRECOGNIZED_STAGE.because(
@@ -305,7 +318,11 @@ public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFi
     }
 
     /** Takes the leading matches, a sort behind them and a limit behind that out of the pipeline. */
-    public Pushdown pushdown() { if (search().isPresent()) { Filter routing = SearchPipelines.routingFilter(search().get(), stages.subList(1, stages.size())); return new Pushdown(routing, SortPattern.NATURAL, 0, this, metadataOfSource()); }
+    public Pushdown pushdown() {
+        if (search().isPresent()) {
+            Filter routing = SearchPipelines.routingFilter(search().get(), stages.subList(1, stages.size()));
+            return new Pushdown(routing, SortPattern.NATURAL, 0, this, metadataOfSource());
+        }
         if (!stages.isEmpty() && stages.getFirst() instanceof Stage.GeoNear near) {
             return pushdown(near);
         }
@@ -395,7 +412,10 @@ public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFi
                     tail.addFirst(nearest);
                     return new Split(withLimit(head, tail), new Pipeline(tail), Optional.of(nearest.by()));
                 }
-                case Stage.Search search -> { return SearchPipelines.split(search, tail); } case Stage.Limit limit -> {
+                case Stage.Search search -> {
+                    return SearchPipelines.split(search, tail);
+                }
+                case Stage.Limit limit -> {
                     head.add(limit); // n of each are enough for n of all
                     tail.addFirst(limit);
                     return split(head, tail);
@@ -416,7 +436,8 @@ public Optional<SearchQuery> search() { return !stages.isEmpty() && stages.getFi
                         Stage.WindowFields _,
                         Stage.Densify _,
                         Stage.Facet _,
-                        Stage.Fill _, Stage.Fusion _,
+                        Stage.Fill _,
+                        Stage.Fusion _,
                         Stage.GraphLookup _,
                         Stage.Merge _,
                         Stage.Out _,

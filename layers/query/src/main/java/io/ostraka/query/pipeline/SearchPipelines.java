@@ -1,15 +1,16 @@
 package io.ostraka.query.pipeline;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Optional;
-import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.filter.Filter;
-import io.ostraka.query.sort.SortPattern;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.stage.Stage;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
 /** Routes and splits a pipeline that starts with a search stage. */
 @NullMarked
 final class SearchPipelines {
@@ -19,7 +20,9 @@ final class SearchPipelines {
     static Filter routingFilter(SearchQuery query, List<Stage> rest) {
         List<Filter> filters = new ArrayList<>(List.of(FilterParser.parse(query.routingFilter())));
         if (query instanceof SearchQuery.ByText) {
-            rest.stream().takeWhile(Stage.Match.class::isInstance).forEach(match -> filters.add(((Stage.Match) match).filter()));
+            rest.stream()
+                    .takeWhile(Stage.Match.class::isInstance)
+                    .forEach(match -> filters.add(((Stage.Match) match).filter()));
         }
         return filters.size() == 1 ? filters.getFirst() : new Filter.And(filters);
     }
@@ -29,10 +32,15 @@ final class SearchPipelines {
         long limit = search.query() instanceof SearchQuery.ByVector vector ? vector.limit() : 0;
         List<Stage> shards = new ArrayList<>(List.of(search));
         List<Stage> router = new ArrayList<>(rest);
-        while (!router.isEmpty() && (router.getFirst() instanceof Stage.Project || (limit == 0 && router.getFirst() instanceof Stage.Match))) {
+        while (!router.isEmpty()
+                && (router.getFirst() instanceof Stage.Project
+                        || (limit == 0 && router.getFirst() instanceof Stage.Match))) {
             shards.add(router.removeFirst());
         }
-        Stage.Sort merge = new Stage.Sort(new SortPattern(List.of(new SortPattern.Part(FieldPath.of(search.query().score().field()), true))), limit);
+        Stage.Sort merge = new Stage.Sort(
+                new SortPattern(List.of(
+                        new SortPattern.Part(FieldPath.of(search.query().score().field()), true))),
+                limit);
         long needed = Pipeline.withLimit(merge, router).limit();
         if (needed > 0) {
             shards.add(new Stage.Limit(needed));

@@ -1,8 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.query.search.SearchIndexSelector;
-import io.ostraka.query.search.SearchQuery;
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COUNT_DOLLAR;
 import static io.ostraka.core.error.ErrorCode.COUNT_DOT;
 import static io.ostraka.core.error.ErrorCode.COUNT_EMPTY;
@@ -47,6 +44,9 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.projection.Projection;
+import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.SearchIndexSelector;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
@@ -93,7 +93,8 @@ final class StageParser {
             Map.entry("$listClusterCatalog", StageParser::fromOutside),
             Map.entry("$listLocalSessions", StageParser::fromOutside),
             Map.entry("$listSampledQueries", StageParser::fromOutside),
-            Map.entry("$listSearchIndexes", StageParser::fromOutside), Map.entry("$listSessions", StageParser::fromOutside),
+            Map.entry("$listSearchIndexes", StageParser::fromOutside),
+            Map.entry("$listSessions", StageParser::fromOutside),
             Map.entry("$lookup", (_, argument, variables) -> List.of(ForeignParser.lookup(argument, variables))),
             Map.entry("$match", (_, argument, variables) -> List.of(match(argument, variables))),
             Map.entry("$merge", (_, argument, variables) -> List.of(OutputParser.merge(argument, variables))),
@@ -101,7 +102,10 @@ final class StageParser {
             Map.entry("$planCacheStats", StageParser::fromOutside),
             Map.entry("$querySettings", StageParser::fromOutside),
             Map.entry("$project", StageParser::project),
-            Map.entry(RankFusion.NAME, StageParser::misplacedFusion), Map.entry(SearchQuery.TEXT_STAGE, StageParser::search), Map.entry(SearchQuery.VECTOR_STAGE, StageParser::search), Map.entry("$redact", (_, argument, variables) -> List.of(redact(argument, variables))),
+            Map.entry(RankFusion.NAME, StageParser::misplacedFusion),
+            Map.entry(SearchQuery.TEXT_STAGE, StageParser::search),
+            Map.entry(SearchQuery.VECTOR_STAGE, StageParser::search),
+            Map.entry("$redact", (_, argument, variables) -> List.of(redact(argument, variables))),
             Map.entry("$replaceRoot", (_, argument, variables) -> List.of(replaceRoot(argument, variables))),
             Map.entry("$replaceWith", (_, argument, variables) -> List.of(root(argument, variables))),
             Map.entry("$sample", (_, argument, _) -> List.of(sample(argument))),
@@ -125,18 +129,25 @@ final class StageParser {
 
     private StageParser() {}
 
-private static List<Stage> search(String name, BsonValue argument, Variables variables) { return List.of(new Stage.Search(SearchQuery.parse(name, argument), argument)); }
+    private static List<Stage> search(String name, BsonValue argument, Variables variables) {
+        return List.of(new Stage.Search(SearchQuery.parse(name, argument), argument));
+    }
 
-/** A valid one is expanded before the pipeline is parsed. */
-private static List<Stage> misplacedFusion(String name, BsonValue argument, Variables variables) {
-throw ErrorCode.STAGE_MUST_BE_FIRST.because("%s is only valid as the first stage of a pipeline on a collection, and cannot start a view.", name); }
+    /** A valid one is expanded before the pipeline is parsed. */
+    private static List<Stage> misplacedFusion(String name, BsonValue argument, Variables variables) {
+        throw ErrorCode.STAGE_MUST_BE_FIRST.because(
+                "%s is only valid as the first stage of a pipeline on a collection, and cannot start a view.", name);
+    }
 
     private static List<Stage> fromOutside(String name, BsonValue argument, Variables variables) {
         if (name.equals("$listSampledQueries") && !argument.isDocument()) {
             throw ErrorCode.location(6876000, "%s must take a nested object", name);
         }
 
-        if (name.equals("$listSearchIndexes")) { var _ = SearchIndexSelector.ofListing(argument); } return List.of(new Stage.FromOutside(name, argument));
+        if (name.equals("$listSearchIndexes")) {
+            var _ = SearchIndexSelector.ofListing(argument);
+        }
+        return List.of(new Stage.FromOutside(name, argument));
     }
 
     private static List<Stage> documents(BsonValue argument, Variables variables) {

@@ -1,6 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.DOCUMENTS_NOT_OBJECTS;
 import static io.ostraka.core.error.ErrorCode.NEW_ROOT_NOT_OBJECT;
@@ -25,6 +24,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
 import io.ostraka.query.stage.BlockingStage;
@@ -86,7 +86,8 @@ final class StageStreams {
             case Stage.Limit(var count) -> limiting(input, count);
             case Stage.Skip(var count) -> skipping(input, count);
             case Stage.Sample sample -> sampling(input, sample, context);
-            case Stage.FromOutside _, Stage.Search _ -> input; case Stage.Fusion(var weight) -> mapping(input, RankFusion.step(weight));
+            case Stage.FromOutside _, Stage.Search _ -> input;
+            case Stage.Fusion(var weight) -> mapping(input, RankFusion.step(weight));
             case Stage.BucketAuto auto -> {
                 BucketAutoExecutor run = new BucketAutoExecutor(auto, context);
                 yield later(input, () -> run.run(input), run);

@@ -1,17 +1,16 @@
 package io.ostraka.query.pipeline;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import io.ostraka.query.search.SearchQuery;
-import io.ostraka.query.search.RankFusion;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -30,8 +29,11 @@ final class UnionMetadata {
         Set<Metadata> read = EnumSet.noneOf(Metadata.class);
         for (int i = stages.size() - 1; i >= 0; i--) {
             if (!read.isEmpty() && stages.get(i) instanceof Stage.UnionWith union) {
-                Set<Metadata> returned = union.pipeline().stream().flatMap(UnionMetadata::suppliedBy).filter(read::contains).collect(Collectors.toSet());
-stages.set(i, returned.isEmpty() ? union : returning(union, returned));
+                Set<Metadata> returned = union.pipeline().stream()
+                        .flatMap(UnionMetadata::suppliedBy)
+                        .filter(read::contains)
+                        .collect(Collectors.toSet());
+                stages.set(i, returned.isEmpty() ? union : returning(union, returned));
             }
             read.addAll(stages.get(i).metadata());
         }
@@ -48,11 +50,12 @@ stages.set(i, returned.isEmpty() ? union : returning(union, returned));
             return Stream.of(Metadata.TEXT_SCORE);
         }
         return switch (String.valueOf(stage.firstName())) {
-case "$geoNear" -> Stream.of(Metadata.GEO_NEAR_DISTANCE);
-case SearchQuery.TEXT_STAGE -> Stream.of(Metadata.SEARCH_SCORE, Metadata.SCORE);
-case SearchQuery.VECTOR_STAGE -> Stream.of(Metadata.VECTOR_SEARCH_SCORE, Metadata.SCORE);
-case RankFusion.STEP -> Stream.of(Metadata.SCORE);
-default -> Stream.empty(); };
+            case "$geoNear" -> Stream.of(Metadata.GEO_NEAR_DISTANCE);
+            case SearchQuery.TEXT_STAGE -> Stream.of(Metadata.SEARCH_SCORE, Metadata.SCORE);
+            case SearchQuery.VECTOR_STAGE -> Stream.of(Metadata.VECTOR_SEARCH_SCORE, Metadata.SCORE);
+            case RankFusion.STEP -> Stream.of(Metadata.SCORE);
+            default -> Stream.empty();
+        };
     }
 
     private static boolean searchesText(BsonValue filter) {

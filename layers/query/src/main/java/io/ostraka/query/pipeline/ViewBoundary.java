@@ -23,8 +23,13 @@ public final class ViewBoundary {
     private static final RawDocument DROP_METADATA = RawDocument.of(new Stage.Untold().toBson());
     private static final Set<String> KEEP_ALL_FIELDS =
             Set.of("$geoNear", "$limit", "$match", "$sample", "$search", "$vectorSearch", "$skip", "$sort");
-    private static final Set<Metadata> REVEAL_FIELDS =
-            Set.of(Metadata.INDEX_KEY, Metadata.SORT_KEY, Metadata.GEO_NEAR_DISTANCE, Metadata.VECTOR_SEARCH_SCORE, Metadata.SEARCH_SCORE, Metadata.SCORE);
+    private static final Set<Metadata> REVEAL_FIELDS = Set.of(
+            Metadata.INDEX_KEY,
+            Metadata.SORT_KEY,
+            Metadata.GEO_NEAR_DISTANCE,
+            Metadata.VECTOR_SEARCH_SCORE,
+            Metadata.SEARCH_SCORE,
+            Metadata.SCORE);
 
     private ViewBoundary() {}
 

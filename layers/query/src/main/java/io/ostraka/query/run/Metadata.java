@@ -30,10 +30,10 @@ public enum Metadata {
     SORT_KEY("sortKey", false),
     /** The lot it had when a sample was drawn, from 0 to 1; the least have won. */
     RAND_VAL("randVal", false),
-SEARCH_SCORE("searchScore", true),
-VECTOR_SEARCH_SCORE("vectorSearchScore", true),
-/** The score of a search stage or of {@code $rankFusion}. */
-SCORE("score", true);
+    SEARCH_SCORE("searchScore", true),
+    VECTOR_SEARCH_SCORE("vectorSearchScore", true),
+    /** The score of a search stage or of {@code $rankFusion}. */
+    SCORE("score", true);
 
     private static final Metadata[] ALL = values();
 

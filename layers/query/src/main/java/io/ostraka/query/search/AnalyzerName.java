@@ -4,12 +4,52 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+
 /** The analyzers that a definition can name, as {@code lucene.english} for example. */
 @NullMarked
 public enum AnalyzerName {
-    ARABIC, ARMENIAN, BASQUE, BENGALI, BRAZILIAN, BULGARIAN, CATALAN, CJK, CZECH, DANISH, DUTCH, ENGLISH, FINNISH, FRENCH, GALICIAN, GERMAN, GREEK, HINDI, HUNGARIAN, INDONESIAN, IRISH, ITALIAN, KEYWORD, LATVIAN, LITHUANIAN, NORWEGIAN, PERSIAN, PORTUGUESE, ROMANIAN, RUSSIAN, SIMPLE, SORANI, SPANISH, STANDARD, SWEDISH, THAI, TURKISH, WHITESPACE;
+    ARABIC,
+    ARMENIAN,
+    BASQUE,
+    BENGALI,
+    BRAZILIAN,
+    BULGARIAN,
+    CATALAN,
+    CJK,
+    CZECH,
+    DANISH,
+    DUTCH,
+    ENGLISH,
+    FINNISH,
+    FRENCH,
+    GALICIAN,
+    GERMAN,
+    GREEK,
+    HINDI,
+    HUNGARIAN,
+    INDONESIAN,
+    IRISH,
+    ITALIAN,
+    KEYWORD,
+    LATVIAN,
+    LITHUANIAN,
+    NORWEGIAN,
+    PERSIAN,
+    PORTUGUESE,
+    ROMANIAN,
+    RUSSIAN,
+    SIMPLE,
+    SORANI,
+    SPANISH,
+    STANDARD,
+    SWEDISH,
+    THAI,
+    TURKISH,
+    WHITESPACE;
 
-    private static final List<String> NAMES = Stream.of(values()).map(each -> "lucene." + each.name().toLowerCase(Locale.ROOT)).toList();
+    private static final List<String> NAMES = Stream.of(values())
+            .map(each -> "lucene." + each.name().toLowerCase(Locale.ROOT))
+            .toList();
 
     static AnalyzerName parse(SearchOptions options, String field, AnalyzerName otherwise) {
         return options.has(field) ? values()[NAMES.indexOf(options.choice(field, NAMES))] : otherwise;

@@ -1,32 +1,39 @@
 package io.ostraka.query.search;
 
-import java.util.List;
-import java.util.Set;
-import io.ostraka.core.path.FieldPath;
-import java.util.EnumSet;
-import java.util.Optional;
-import java.util.Collections;
-import java.util.Map;
-import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
-import java.util.HashSet;
-import org.bson.BsonDocument;
-import java.util.HashMap;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.path.FieldPath;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
 /** A parsed index definition: how each dotted path is indexed. Immutable once it is built. */
 @NullMarked
 public final class Mappings {
     /** How two vectors are compared. */
-    public enum Similarity { COSINE, EUCLIDEAN, DOT_PRODUCT }
+    public enum Similarity {
+        COSINE,
+        EUCLIDEAN,
+        DOT_PRODUCT
+    }
 
     /** A vector field, and the parameters of its graph. */
-    public record VectorField(int dimensions, Similarity similarity, boolean quantized, int maxEdges, int edgeCandidates) {}
+    public record VectorField(
+            int dimensions, Similarity similarity, boolean quantized, int maxEdges, int edgeCandidates) {}
 
     /** The analyzers of a string field. */
     public record TextField(AnalyzerName analyzer, AnalyzerName searchAnalyzer) {}
 
     private static final List<String> SIMILARITIES = List.of("cosine", "euclidean", "dotProduct");
-    private static final List<String> TYPES = List.of("string", "token", "number", "date", "boolean", "objectId", "uuid", "document", "vector", "knnVector");
+    private static final List<String> TYPES = List.of(
+            "string", "token", "number", "date", "boolean", "objectId", "uuid", "document", "vector", "knnVector");
     private static final int MAX_FIELDS = 1000;
 
     private final Map<String, VectorField> vectors = new HashMap<>();
@@ -50,7 +57,9 @@ public final class Mappings {
                 throw definition.invalid("fields", "must have a field of type 'vector'");
             }
         } else {
-            definition.only("mappings", "analyzer", "searchAnalyzer", "storedSource").requireOff("storedSource");
+            definition
+                    .only("mappings", "analyzer", "searchAnalyzer", "storedSource")
+                    .requireOff("storedSource");
             addDocument("", definition.object("mappings").only("dynamic", "fields"));
         }
     }
@@ -59,7 +68,10 @@ public final class Mappings {
         if (field.choice("type", List.of("vector", "filter")).equals("filter")) {
             declare(field.only("type", "path").string("path")).addAll(EnumSet.allOf(ValueKind.class));
         } else {
-            addVector(field.string("path"), field.only("type", "path", "numDimensions", "similarity", "quantization", "hnswOptions"), "numDimensions");
+            addVector(
+                    field.string("path"),
+                    field.only("type", "path", "numDimensions", "similarity", "quantization", "hnswOptions"),
+                    "numDimensions");
         }
     }
 
@@ -80,30 +92,45 @@ public final class Mappings {
         String type = field.choice("type", TYPES);
         switch (type) {
             case "document" -> addDocument(path, field.only("type", "dynamic", "fields"));
-            case "string" -> putOnce(texts, path, parseText(field.only("type", "analyzer", "searchAnalyzer"), defaultText));
-            case "vector" -> addVector(path, field.only("type", "numDimensions", "similarity", "quantization", "hnswOptions"), "numDimensions");
+            case "string" ->
+                putOnce(texts, path, parseText(field.only("type", "analyzer", "searchAnalyzer"), defaultText));
+            case "vector" ->
+                addVector(
+                        path,
+                        field.only("type", "numDimensions", "similarity", "quantization", "hnswOptions"),
+                        "numDimensions");
             case "knnVector" -> addVector(path, field.only("type", "dimensions", "similarity"), "dimensions");
             default -> {
                 var _ = field.only("type");
-                Stream.of(ValueKind.values()).filter(kind -> kind.type().equals(type)).forEach(declared::add);
+                Stream.of(ValueKind.values())
+                        .filter(kind -> kind.type().equals(type))
+                        .forEach(declared::add);
             }
         }
     }
 
     private static TextField parseText(SearchOptions field, TextField inherited) {
         AnalyzerName analyzer = AnalyzerName.parse(field, "analyzer", inherited.analyzer());
-        return new TextField(analyzer, AnalyzerName.parse(field, "searchAnalyzer", field.has("analyzer") ? analyzer : inherited.searchAnalyzer()));
+        return new TextField(
+                analyzer,
+                AnalyzerName.parse(
+                        field, "searchAnalyzer", field.has("analyzer") ? analyzer : inherited.searchAnalyzer()));
     }
 
     private void addVector(String path, SearchOptions field, String dimensions) {
         var _ = declare(path);
-        SearchOptions graph = field.has("hnswOptions") ? field.object("hnswOptions").only("maxEdges", "numEdgeCandidates") : field;
-        putOnce(vectors, path, new VectorField(
-                field.integer(dimensions, 1, Vectors.MAX_DIMENSIONS),
-                Similarity.values()[SIMILARITIES.indexOf(field.choice("similarity", SIMILARITIES))],
-                field.choice("quantization", "none", List.of("none", "scalar")).equals("scalar"),
-                graph.integer("maxEdges", 16, 64, 16),
-                graph.integer("numEdgeCandidates", 100, 3200, 100)));
+        SearchOptions graph =
+                field.has("hnswOptions") ? field.object("hnswOptions").only("maxEdges", "numEdgeCandidates") : field;
+        putOnce(
+                vectors,
+                path,
+                new VectorField(
+                        field.integer(dimensions, 1, Vectors.MAX_DIMENSIONS),
+                        Similarity.values()[SIMILARITIES.indexOf(field.choice("similarity", SIMILARITIES))],
+                        field.choice("quantization", "none", List.of("none", "scalar"))
+                                .equals("scalar"),
+                        graph.integer("maxEdges", 16, 64, 16),
+                        graph.integer("numEdgeCandidates", 100, 3200, 100)));
     }
 
     private static <T> void putOnce(Map<String, T> fields, String path, T field) {
@@ -139,7 +166,9 @@ public final class Mappings {
 
     /** Whether values of a kind can be matched exactly. Dynamic mappings index strings only as text. */
     public boolean indexes(String path, ValueKind kind) {
-        return isDynamic(path) ? kind != ValueKind.TOKEN : kinds.getOrDefault(path, Set.of()).contains(kind);
+        return isDynamic(path)
+                ? kind != ValueKind.TOKEN
+                : kinds.getOrDefault(path, Set.of()).contains(kind);
     }
 
     /** Whether the path or something below it is indexed. */

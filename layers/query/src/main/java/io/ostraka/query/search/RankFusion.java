@@ -1,24 +1,25 @@
 package io.ostraka.query.search;
 
-import java.util.List;
-import io.ostraka.core.bson.RawCursor;
-import org.bson.BsonDouble;
-import org.bson.BsonArray;
-import io.ostraka.core.bson.RawDocument;
-import java.util.Optional;
-import org.bson.BsonNull;
-import java.util.Collections;
 import io.ostraka.core.bson.RawBuilder;
-import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import org.bson.BsonString;
-import org.bson.BsonDocument;
-import java.util.function.UnaryOperator;
-import io.ostraka.query.run.Metadata;
-import org.bson.BsonValue;
-import java.util.concurrent.atomic.AtomicLong;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.run.Metadata;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Rewrites {@code $rankFusion} as a union of its pipelines. Each wraps its documents with their reciprocal ranks, a group adds
  * those up, and the last stage unwraps the documents.
@@ -38,31 +39,50 @@ public final class RankFusion {
 
     /** Expands a leading {@code $rankFusion}, and returns any other pipeline as it is. */
     public static List<RawDocument> expand(Optional<String> collection, List<RawDocument> pipeline) {
-        if (pipeline.isEmpty() || collection.isEmpty() || !NAME.equals(pipeline.getFirst().firstName())) {
+        if (pipeline.isEmpty()
+                || collection.isEmpty()
+                || !NAME.equals(pipeline.getFirst().firstName())) {
             return pipeline;
         }
-        SearchOptions fusion = new SearchOptions("pipeline", pipeline.getFirst().toBson()).only(NAME).object(NAME).only("input", "combination", "scoreDetails");
+        SearchOptions fusion = new SearchOptions("pipeline", pipeline.getFirst().toBson())
+                .only(NAME)
+                .object(NAME)
+                .only("input", "combination", "scoreDetails");
         fusion.requireOff("scoreDetails");
         SearchOptions inputs = fusion.object("input").only("pipelines").object("pipelines");
         if (inputs.names().isEmpty()) {
             throw fusion.invalid("input.pipelines", "must not be empty");
         }
-        Optional<SearchOptions> weights = Optional.of("combination").filter(fusion::has).map(name -> fusion.object(name).only("weights")).filter(combination -> combination.has("weights"))
-                .map(combination -> combination.object("weights").only(inputs.names().toArray(String[]::new)));
+        Optional<SearchOptions> weights = Optional.of("combination")
+                .filter(fusion::has)
+                .map(name -> fusion.object(name).only("weights"))
+                .filter(combination -> combination.has("weights"))
+                .map(combination ->
+                        combination.object("weights").only(inputs.names().toArray(String[]::new)));
         List<BsonValue> stages = new ArrayList<>();
         for (String name : inputs.names()) {
             BsonArray ranked = input(inputs, name);
-            ranked.add(new BsonDocument(STEP, new BsonDouble(weights.filter(all -> all.has(name)).map(all -> all.weight(name)).orElse(1.0))));
+            ranked.add(new BsonDocument(
+                    STEP,
+                    new BsonDouble(weights.filter(all -> all.has(name))
+                            .map(all -> all.weight(name))
+                            .orElse(1.0))));
             if (stages.isEmpty()) {
                 stages.addAll(ranked);
             } else {
-                stages.add(new BsonDocument("$unionWith", new BsonDocument("coll", new BsonString(collection.get())).append("pipeline", ranked)));
+                stages.add(new BsonDocument(
+                        "$unionWith",
+                        new BsonDocument("coll", new BsonString(collection.get())).append("pipeline", ranked)));
             }
         }
-        stages.add(BsonDocument.parse("{$group: {_id: '$_id', document: {$first: '$document'}, score: {$sum: '$score'}}}"));
+        stages.add(BsonDocument.parse(
+                "{$group: {_id: '$_id', document: {$first: '$document'}, score: {$sum: '$score'}}}"));
         stages.add(BsonDocument.parse("{$sort: {score: -1, _id: 1}}"));
         stages.add(new BsonDocument(STEP, BsonNull.VALUE));
-        return Stream.concat(stages.stream().map(stage -> RawDocument.of(stage.asDocument())), pipeline.stream().skip(1)).toList();
+        return Stream.concat(
+                        stages.stream().map(stage -> RawDocument.of(stage.asDocument())),
+                        pipeline.stream().skip(1))
+                .toList();
     }
 
     private static BsonArray input(SearchOptions inputs, String name) {
@@ -70,7 +90,9 @@ public final class RankFusion {
             throw inputs.invalid(name, "must be an array of stages");
         }
         String[] allowed = Stream.concat(RANKING.stream(), SELECTING.stream()).toArray(String[]::new);
-        List<String> names = inputs.objects(name).stream().flatMap(stage -> stage.only(allowed).names().stream()).toList();
+        List<String> names = inputs.objects(name).stream()
+                .flatMap(stage -> stage.only(allowed).names().stream())
+                .toList();
         if (Collections.disjoint(names, RANKING)) {
             throw inputs.invalid(name, "must rank its documents with one of: " + String.join(", ", RANKING));
         }
@@ -88,12 +110,18 @@ public final class RankFusion {
             if (id == null) {
                 throw ErrorCode.BAD_VALUE.because("$rankFusion needs the _id of each document");
             }
-            return new RawBuilder(document.size() + 64).put("_id", id).put("document", document).put("score", weight.asDouble().getValue() / rank.incrementAndGet()).build();
+            return new RawBuilder(document.size() + 64)
+                    .put("_id", id)
+                    .put("document", document)
+                    .put("score", weight.asDouble().getValue() / rank.incrementAndGet())
+                    .build();
         };
     }
 
     private static RawDocument unwrap(RawDocument wrapped) {
-        if (wrapped.find("document") instanceof RawCursor document && document.isDocument() && wrapped.get("score") instanceof BsonDouble score) {
+        if (wrapped.find("document") instanceof RawCursor document
+                && document.isDocument()
+                && wrapped.get("score") instanceof BsonDouble score) {
             return Metadata.SCORE.with(document.document(), score.getValue());
         }
         throw ErrorCode.BAD_VALUE.because("%s is internal to $rankFusion", STEP);

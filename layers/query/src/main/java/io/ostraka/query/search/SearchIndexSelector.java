@@ -1,8 +1,9 @@
 package io.ostraka.query.search;
 
-import org.jspecify.annotations.NullMarked;
 import java.util.Optional;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** Selects search indexes by name, by ID, or all of them. */
 @NullMarked
 public record SearchIndexSelector(Optional<String> name, Optional<String> id) {
@@ -15,10 +16,13 @@ public record SearchIndexSelector(Optional<String> name, Optional<String> id) {
         if (options.has("name") && options.has("id")) {
             throw options.invalid("id", "cannot be combined with 'name'");
         }
-        return new SearchIndexSelector(Optional.of("name").filter(options::has).map(options::string), Optional.of("id").filter(options::has).map(options::string));
+        return new SearchIndexSelector(
+                Optional.of("name").filter(options::has).map(options::string),
+                Optional.of("id").filter(options::has).map(options::string));
     }
 
     public boolean selects(SearchIndexSpec index) {
-        return name.map(index.name()::equals).orElse(true) && id.map(index.id()::equals).orElse(true);
+        return name.map(index.name()::equals).orElse(true)
+                && id.map(index.id()::equals).orElse(true);
     }
 }

@@ -1,14 +1,15 @@
 package io.ostraka.query.search;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import org.bson.BsonArray;
-import org.bson.BsonString;
-import org.bson.BsonDocument;
-import org.bson.BsonValue;
-import org.bson.BsonInt32;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A search index as it is stored in its collection's options, which take it to every shard and backup.
  *
@@ -23,8 +24,13 @@ public record SearchIndexSpec(String name, String type, BsonDocument definition,
     public static final String VECTOR = "vectorSearch";
 
     public static List<SearchIndexSpec> allIn(BsonDocument options) {
-        return options.getArray(OPTION, new BsonArray()).stream().map(BsonValue::asDocument)
-                .map(stored -> new SearchIndexSpec(stored.getString("name").getValue(), stored.getString("type").getValue(), stored.getDocument("definition"), stored.getInt32("version").getValue()))
+        return options.getArray(OPTION, new BsonArray()).stream()
+                .map(BsonValue::asDocument)
+                .map(stored -> new SearchIndexSpec(
+                        stored.getString("name").getValue(),
+                        stored.getString("type").getValue(),
+                        stored.getDocument("definition"),
+                        stored.getInt32("version").getValue()))
                 .toList();
     }
 
@@ -33,16 +39,27 @@ public record SearchIndexSpec(String name, String type, BsonDocument definition,
         BsonDocument changed = new BsonDocument();
         changed.putAll(options);
         changed.remove(OPTION);
-        return indexes.isEmpty() ? changed : changed.append(OPTION, new BsonArray(indexes.stream().map(SearchIndexSpec::toBson).toList()));
+        return indexes.isEmpty()
+                ? changed
+                : changed.append(
+                        OPTION,
+                        new BsonArray(
+                                indexes.stream().map(SearchIndexSpec::toBson).toList()));
     }
 
     public BsonDocument toBson() {
-        return new BsonDocument("name", new BsonString(name)).append("type", new BsonString(type)).append("definition", definition).append("version", new BsonInt32(version));
+        return new BsonDocument("name", new BsonString(name))
+                .append("type", new BsonString(type))
+                .append("definition", definition)
+                .append("version", new BsonInt32(version));
     }
 
     /** Derives the ID from the name, so that all shards agree on it. */
     public String id() {
-        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString().replace("-", "").substring(0, 24);
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .replace("-", "")
+                .substring(0, 24);
     }
 
     /** Parses the definition, or throws BadValue. */

@@ -1,16 +1,17 @@
 package io.ostraka.query.search;
 
-import java.util.List;
 import io.ostraka.core.path.FieldPath;
-import org.bson.BsonArray;
-import java.util.Optional;
-import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.FilterBounds;
-import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonDocument;
+import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.Intervals;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** A validated operator of {@code $search}. The filter of {@code $vectorSearch} is translated to these too. */
 @NullMarked
 public sealed interface SearchOperator {
@@ -21,7 +22,8 @@ public sealed interface SearchOperator {
     record Fuzziness(int maxEdits, int prefixLength, int maxExpansions) {}
 
     /** Any or all words of one of the queries occur at one of the paths. */
-    record Text(List<String> queries, List<TextPath> paths, Optional<Fuzziness> fuzzy, boolean allWords) implements SearchOperator {}
+    record Text(List<String> queries, List<TextPath> paths, Optional<Fuzziness> fuzzy, boolean allWords)
+            implements SearchOperator {}
 
     /** The words of one of the queries occur in order. */
     record Phrase(List<String> queries, List<TextPath> paths, int slop) implements SearchOperator {}
@@ -32,7 +34,8 @@ public sealed interface SearchOperator {
     /** One value at the path satisfies all of the bounds, such as <code>{$gt: 1, $lte: 5}</code>. */
     record Range(String path, BsonDocument bounds) implements SearchOperator {
         public Intervals intervals() {
-            return FilterBounds.of(FilterParser.parse(new BsonDocument("value", bounds)), FieldPath.of("value"), true).intervals();
+            return FilterBounds.of(FilterParser.parse(new BsonDocument("value", bounds)), FieldPath.of("value"), true)
+                    .intervals();
         }
     }
 
@@ -40,7 +43,13 @@ public sealed interface SearchOperator {
     record Exists(String path) implements SearchOperator {}
 
     /** A Boolean combination. Only {@code must} and {@code should} add to the score. */
-    record Compound(List<SearchOperator> must, List<SearchOperator> filter, List<SearchOperator> should, List<SearchOperator> mustNot, int minimumShouldMatch) implements SearchOperator {}
+    record Compound(
+            List<SearchOperator> must,
+            List<SearchOperator> filter,
+            List<SearchOperator> should,
+            List<SearchOperator> mustNot,
+            int minimumShouldMatch)
+            implements SearchOperator {}
 
     /** Replaces the score by a constant, or multiplies it. */
     record Scored(SearchOperator operator, boolean constant, float value) implements SearchOperator {}
@@ -60,10 +69,13 @@ public sealed interface SearchOperator {
     /** Returns query conditions that every match satisfies. */
     default Stream<BsonDocument> impliedConditions() {
         return switch (this) {
-            case In(var path, var values) -> Stream.of(new BsonDocument(path, new BsonDocument("$in", new BsonArray(values))));
+            case In(var path, var values) ->
+                Stream.of(new BsonDocument(path, new BsonDocument("$in", new BsonArray(values))));
             case Range(var path, var bounds) -> Stream.of(new BsonDocument(path, bounds));
             case Scored scored -> scored.operator().impliedConditions();
-            case Compound compound -> Stream.concat(compound.must().stream(), compound.filter().stream()).flatMap(SearchOperator::impliedConditions);
+            case Compound compound ->
+                Stream.concat(compound.must().stream(), compound.filter().stream())
+                        .flatMap(SearchOperator::impliedConditions);
             case Text _, Phrase _, Exists _ -> Stream.empty();
         };
     }

@@ -1,18 +1,19 @@
 package io.ostraka.query.search;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import org.bson.BsonArray;
-import java.util.Collection;
-import org.bson.BsonDocument;
-import java.util.Set;
-import org.bson.BsonNull;
 import io.ostraka.core.error.CommandException;
-import org.bson.BsonValue;
-import java.util.Arrays;
-import org.bson.BsonBoolean;
-import io.ostraka.query.value.Values;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.value.Values;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** Reads the fields of one object of a search definition or stage. Every error is BadValue and names the field. */
 @NullMarked
 final class SearchOptions {
@@ -31,7 +32,8 @@ final class SearchOptions {
     SearchOptions only(String... supported) {
         for (String name : fields.keySet()) {
             if (!Arrays.asList(supported).contains(name)) {
-                throw ErrorCode.BAD_VALUE.because("%s does not support '%s'. It supports: %s", owner, name, String.join(", ", supported));
+                throw ErrorCode.BAD_VALUE.because(
+                        "%s does not support '%s'. It supports: %s", owner, name, String.join(", ", supported));
             }
         }
         return this;
@@ -64,7 +66,11 @@ final class SearchOptions {
     }
 
     List<SearchOptions> objects(String name) {
-        return has(name) ? values(name).stream().map(each -> new SearchOptions(owner + "." + name, each)).toList() : List.of();
+        return has(name)
+                ? values(name).stream()
+                        .map(each -> new SearchOptions(owner + "." + name, each))
+                        .toList()
+                : List.of();
     }
 
     String string(String name) {

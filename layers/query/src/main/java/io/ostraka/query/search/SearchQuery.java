@@ -1,11 +1,12 @@
 package io.ostraka.query.search;
 
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonDocument;
-import java.util.Optional;
-import io.ostraka.query.run.Metadata;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.run.Metadata;
+import java.util.Optional;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** The validated argument of a search stage. */
 @NullMarked
 public sealed interface SearchQuery {
@@ -22,7 +23,16 @@ public sealed interface SearchQuery {
 
     /** {@code $vectorSearch}. An exact search has as many candidates as its limit. */
     @SuppressWarnings("ArrayRecordComponent")
-    record ByVector(String index, String path, float[] vector, int limit, int candidates, boolean exact, Optional<SearchOperator> filter, BsonDocument routingFilter) implements SearchQuery {}
+    record ByVector(
+            String index,
+            String path,
+            float[] vector,
+            int limit,
+            int candidates,
+            boolean exact,
+            Optional<SearchOperator> filter,
+            BsonDocument routingFilter)
+            implements SearchQuery {}
 
     default String stageName() {
         return this instanceof ByText ? TEXT_STAGE : VECTOR_STAGE;

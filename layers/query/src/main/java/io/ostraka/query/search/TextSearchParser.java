@@ -1,19 +1,21 @@
 package io.ostraka.query.search;
 
-import org.jspecify.annotations.NullMarked;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.value.Values;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import java.util.Optional;
 import org.bson.BsonValue;
-import io.ostraka.query.value.Values;
-import io.ostraka.core.error.ErrorCode;
-import java.util.stream.Stream;
-import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
 /** Parses {@code $search}. */
 @NullMarked
 final class TextSearchParser {
-    private static final List<String> OPERATORS = List.of("compound", "equals", "exists", "in", "phrase", "range", "text");
+    private static final List<String> OPERATORS =
+            List.of("compound", "equals", "exists", "in", "phrase", "range", "text");
 
     private TextSearchParser() {}
 
@@ -21,22 +23,41 @@ final class TextSearchParser {
         stage.requireOff("returnStoredSource");
         stage.requireOff("scoreDetails");
         SearchOperator operator = operator(stage, "index", "returnStoredSource", "scoreDetails");
-        BsonArray conditions = new BsonArray(operator.impliedConditions().filter(condition -> !condition.getFirstKey().startsWith("$")).toList());
-        return new SearchQuery.ByText(stage.has("index") ? stage.string("index") : "default", operator, conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
+        BsonArray conditions = new BsonArray(operator.impliedConditions()
+                .filter(condition -> !condition.getFirstKey().startsWith("$"))
+                .toList());
+        return new SearchQuery.ByText(
+                stage.has("index") ? stage.string("index") : "default",
+                operator,
+                conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
     }
 
     private static SearchOperator operator(SearchOptions parent, String... otherFields) {
-        List<String> named = parent.only(Stream.concat(OPERATORS.stream(), Stream.of(otherFields)).toArray(String[]::new)).names().stream().filter(OPERATORS::contains).toList();
+        List<String> named =
+                parent
+                        .only(Stream.concat(OPERATORS.stream(), Stream.of(otherFields))
+                                .toArray(String[]::new))
+                        .names()
+                        .stream()
+                        .filter(OPERATORS::contains)
+                        .toList();
         if (named.size() != 1) {
-            throw ErrorCode.BAD_VALUE.because("$search and each of its clauses need exactly one of: %s", String.join(", ", OPERATORS));
+            throw ErrorCode.BAD_VALUE.because(
+                    "$search and each of its clauses need exactly one of: %s", String.join(", ", OPERATORS));
         }
         SearchOptions options = parent.object(named.getFirst());
         SearchOperator operator = switch (named.getFirst()) {
-            case "compound" -> compound(options.only("must", "mustNot", "should", "filter", "minimumShouldMatch", "score"));
+            case "compound" ->
+                compound(options.only("must", "mustNot", "should", "filter", "minimumShouldMatch", "score"));
             case "equals" -> in(options.only("path", "value", "score"), List.of(options.value("value")));
-            case "exists" -> new SearchOperator.Exists(options.only("path", "score").string("path"));
+            case "exists" ->
+                new SearchOperator.Exists(options.only("path", "score").string("path"));
             case "in" -> in(options.only("path", "value", "score"), options.values("value"));
-            case "phrase" -> new SearchOperator.Phrase(strings(options.only("query", "path", "slop", "score"), "query"), textPaths(options), options.integer("slop", 0, Integer.MAX_VALUE, 0));
+            case "phrase" ->
+                new SearchOperator.Phrase(
+                        strings(options.only("query", "path", "slop", "score"), "query"),
+                        textPaths(options),
+                        options.integer("slop", 0, Integer.MAX_VALUE, 0));
             case "range" -> range(options.only("path", "gt", "gte", "lt", "lte", "score"));
             default -> text(options.only("query", "path", "fuzzy", "matchCriteria", "score"));
         };
@@ -49,15 +70,22 @@ final class TextSearchParser {
         if (constant == score.has("boost")) {
             throw options.invalid("score", "needs either 'boost' or 'constant'");
         }
-        return new SearchOperator.Scored(operator, constant, (float) score.object(constant ? "constant" : "boost").only("value").weight("value"));
+        return new SearchOperator.Scored(operator, constant, (float)
+                score.object(constant ? "constant" : "boost").only("value").weight("value"));
     }
 
     private static SearchOperator compound(SearchOptions options) {
-        if (Stream.of("must", "mustNot", "should", "filter").allMatch(name -> options.objects(name).isEmpty())) {
+        if (Stream.of("must", "mustNot", "should", "filter")
+                .allMatch(name -> options.objects(name).isEmpty())) {
             throw options.invalid("must", "or another clause is required");
         }
         List<SearchOperator> should = clauses(options, "should");
-        return new SearchOperator.Compound(clauses(options, "must"), clauses(options, "filter"), should, clauses(options, "mustNot"), options.integer("minimumShouldMatch", 0, should.size(), 0));
+        return new SearchOperator.Compound(
+                clauses(options, "must"),
+                clauses(options, "filter"),
+                should,
+                clauses(options, "mustNot"),
+                options.integer("minimumShouldMatch", 0, should.size(), 0));
     }
 
     private static List<SearchOperator> clauses(SearchOptions compound, String name) {
@@ -65,16 +93,30 @@ final class TextSearchParser {
     }
 
     private static SearchOperator text(SearchOptions options) {
-        Optional<SearchOperator.Fuzziness> fuzzy = Optional.of("fuzzy").filter(options::has)
+        Optional<SearchOperator.Fuzziness> fuzzy = Optional.of("fuzzy")
+                .filter(options::has)
                 .map(name -> options.object(name).only("maxEdits", "prefixLength", "maxExpansions"))
-                .map(given -> new SearchOperator.Fuzziness(given.integer("maxEdits", 1, 2, 2), given.integer("prefixLength", 0, 1000, 0), given.integer("maxExpansions", 1, 1000, 50)));
-        return new SearchOperator.Text(strings(options, "query"), textPaths(options), fuzzy, options.choice("matchCriteria", "any", List.of("any", "all")).equals("all"));
+                .map(given -> new SearchOperator.Fuzziness(
+                        given.integer("maxEdits", 1, 2, 2),
+                        given.integer("prefixLength", 0, 1000, 0),
+                        given.integer("maxExpansions", 1, 1000, 50)));
+        return new SearchOperator.Text(
+                strings(options, "query"),
+                textPaths(options),
+                fuzzy,
+                options.choice("matchCriteria", "any", List.of("any", "all")).equals("all"));
     }
 
     private static List<SearchOperator.TextPath> textPaths(SearchOptions options) {
-        return nonEmpty(options, "path").stream().map(path -> path.isDocument()
-                ? new SearchOperator.TextPath(new SearchOptions("$search path", path).only("wildcard").string("wildcard"), true)
-                : new SearchOperator.TextPath(options.asString("path", path), false)).toList();
+        return nonEmpty(options, "path").stream()
+                .map(path -> path.isDocument()
+                        ? new SearchOperator.TextPath(
+                                new SearchOptions("$search path", path)
+                                        .only("wildcard")
+                                        .string("wildcard"),
+                                true)
+                        : new SearchOperator.TextPath(options.asString("path", path), false))
+                .toList();
     }
 
     private static SearchOperator in(SearchOptions options, List<BsonValue> values) {
@@ -97,17 +139,26 @@ final class TextSearchParser {
     }
 
     private static SearchOperator onAnyPath(SearchOptions options, Function<String, SearchOperator> onPath) {
-        return new SearchOperator.Scored(SearchOperator.anyOf(strings(options, "path").stream().map(onPath).toList()), true, 1);
+        return new SearchOperator.Scored(
+                SearchOperator.anyOf(
+                        strings(options, "path").stream().map(onPath).toList()),
+                true,
+                1);
     }
 
     static void checkValue(SearchOptions options, String name, BsonValue value) {
         if (ValueKind.of(value).isEmpty()) {
-            throw options.invalid(name, "supports strings, numbers, dates, booleans, ObjectIds, UUIDs and null, not " + Values.typeName(value));
+            throw options.invalid(
+                    name,
+                    "supports strings, numbers, dates, booleans, ObjectIds, UUIDs and null, not "
+                            + Values.typeName(value));
         }
     }
 
     private static List<String> strings(SearchOptions options, String name) {
-        return nonEmpty(options, name).stream().map(each -> options.asString(name, each)).toList();
+        return nonEmpty(options, name).stream()
+                .map(each -> options.asString(name, each))
+                .toList();
     }
 
     private static List<BsonValue> nonEmpty(SearchOptions options, String name) {

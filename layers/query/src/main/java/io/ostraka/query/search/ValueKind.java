@@ -1,14 +1,20 @@
 package io.ostraka.query.search;
 
-
 import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonValue;
 import org.bson.BsonBinarySubType;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** The values that a search index can match exactly or by range. */
 @NullMarked
 public enum ValueKind {
-    TOKEN("token"), NUMBER("number"), DATE("date"), BOOLEAN("boolean"), OBJECT_ID("objectId"), UUID("uuid"), NULL("null");
+    TOKEN("token"),
+    NUMBER("number"),
+    DATE("date"),
+    BOOLEAN("boolean"),
+    OBJECT_ID("objectId"),
+    UUID("uuid"),
+    NULL("null");
 
     private final String type;
 
@@ -22,15 +28,16 @@ public enum ValueKind {
     }
 
     public static Optional<ValueKind> of(BsonValue value) {
-        return Optional.ofNullable(switch (value.getBsonType()) {
-            case STRING -> TOKEN;
-            case INT32, INT64, DOUBLE, DECIMAL128 -> NUMBER;
-            case DATE_TIME -> DATE;
-            case BOOLEAN -> BOOLEAN;
-            case OBJECT_ID -> OBJECT_ID;
-            case BINARY -> BsonBinarySubType.isUuid(value.asBinary().getType()) ? UUID : null;
-            case NULL -> NULL;
-            default -> null;
-        });
+        return Optional.ofNullable(
+                switch (value.getBsonType()) {
+                    case STRING -> TOKEN;
+                    case INT32, INT64, DOUBLE, DECIMAL128 -> NUMBER;
+                    case DATE_TIME -> DATE;
+                    case BOOLEAN -> BOOLEAN;
+                    case OBJECT_ID -> OBJECT_ID;
+                    case BINARY -> BsonBinarySubType.isUuid(value.asBinary().getType()) ? UUID : null;
+                    case NULL -> NULL;
+                    default -> null;
+                });
     }
 }

@@ -1,16 +1,17 @@
 package io.ostraka.query.search;
 
-import java.util.List;
 import io.ostraka.core.bson.RawCursor;
-import java.util.Optional;
-import io.ostraka.query.filter.FilterParser;
-import org.bson.BsonNull;
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
 import io.ostraka.core.error.CommandException;
-import org.bson.BsonDocument;
-import org.bson.BsonValue;
+import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.value.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
 /** Parses {@code $vectorSearch}. */
 @NullMarked
 record VectorSearchParser(SearchOptions stage) {
@@ -20,7 +21,9 @@ record VectorSearchParser(SearchOptions stage) {
         SearchOptions stage = options.only("index", "path", "queryVector", "numCandidates", "limit", "filter", "exact");
         float[] vector = Vectors.decode(RawCursor.of(stage.value("queryVector")));
         if (vector == null) {
-            throw stage.invalid("queryVector", "must be an array or BSON vector of up to " + Vectors.MAX_DIMENSIONS + " finite numbers");
+            throw stage.invalid(
+                    "queryVector",
+                    "must be an array or BSON vector of up to " + Vectors.MAX_DIMENSIONS + " finite numbers");
         }
         boolean exact = stage.flag("exact");
         if (exact && stage.has("numCandidates")) {
@@ -31,18 +34,27 @@ record VectorSearchParser(SearchOptions stage) {
             throw stage.invalid("filter", "must be an object");
         }
         var _ = FilterParser.parse(filter); // Checks the types that the translation relies on.
-        return new SearchQuery.ByVector(stage.string("index"), stage.string("path"), vector, limit, exact ? limit : stage.integer("numCandidates", limit, MAX_CANDIDATES), exact,
-                filter.isEmpty() ? Optional.empty() : Optional.of(new VectorSearchParser(stage).filter(filter)), filter);
+        return new SearchQuery.ByVector(
+                stage.string("index"),
+                stage.string("path"),
+                vector,
+                limit,
+                exact ? limit : stage.integer("numCandidates", limit, MAX_CANDIDATES),
+                exact,
+                filter.isEmpty() ? Optional.empty() : Optional.of(new VectorSearchParser(stage).filter(filter)),
+                filter);
     }
 
     private SearchOperator filter(BsonValue filter) {
         List<SearchOperator> all = new ArrayList<>();
-        filter.asDocument().forEach((name, value) -> all.add(switch (name) {
-            case "$and" -> SearchOperator.allOf(filters(value));
-            case "$or" -> SearchOperator.anyOf(filters(value));
-            case "$nor" -> SearchOperator.noneOf(filters(value));
-            default -> field(name, value);
-        }));
+        filter.asDocument()
+                .forEach((name, value) -> all.add(
+                        switch (name) {
+                            case "$and" -> SearchOperator.allOf(filters(value));
+                            case "$or" -> SearchOperator.anyOf(filters(value));
+                            case "$nor" -> SearchOperator.noneOf(filters(value));
+                            default -> field(name, value);
+                        }));
         return SearchOperator.allOf(all);
     }
 
@@ -54,8 +66,12 @@ record VectorSearchParser(SearchOptions stage) {
         if (path.startsWith("$")) {
             throw unsupported(path);
         }
-        if (condition instanceof BsonDocument operators && !operators.isEmpty() && operators.getFirstKey().startsWith("$")) {
-            return SearchOperator.allOf(operators.entrySet().stream().map(each -> operator(path, each.getKey(), each.getValue())).toList());
+        if (condition instanceof BsonDocument operators
+                && !operators.isEmpty()
+                && operators.getFirstKey().startsWith("$")) {
+            return SearchOperator.allOf(operators.entrySet().stream()
+                    .map(each -> operator(path, each.getKey(), each.getValue()))
+                    .toList());
         }
         return in(path, List.of(condition));
     }
@@ -67,7 +83,8 @@ record VectorSearchParser(SearchOptions stage) {
             case "$in" -> in(path, operand.asArray());
             case "$nin" -> not(in(path, operand.asArray()));
             case "$not" -> not(field(path, operand));
-            case "$exists" -> Values.isTrue(operand) ? new SearchOperator.Exists(path) : not(new SearchOperator.Exists(path));
+            case "$exists" ->
+                Values.isTrue(operand) ? new SearchOperator.Exists(path) : not(new SearchOperator.Exists(path));
             case "$gt", "$gte", "$lt", "$lte" -> {
                 TextSearchParser.checkValue(stage, "filter", operand);
                 if (operand.isNull() || operand.isBinary()) {
@@ -83,7 +100,9 @@ record VectorSearchParser(SearchOptions stage) {
     private SearchOperator in(String path, List<BsonValue> values) {
         values.forEach(value -> TextSearchParser.checkValue(stage, "filter", value));
         SearchOperator in = new SearchOperator.In(path, values);
-        return values.contains(BsonNull.VALUE) ? SearchOperator.anyOf(List.of(in, not(new SearchOperator.Exists(path)))) : in;
+        return values.contains(BsonNull.VALUE)
+                ? SearchOperator.anyOf(List.of(in, not(new SearchOperator.Exists(path))))
+                : in;
     }
 
     private static SearchOperator not(SearchOperator operator) {

@@ -1,15 +1,16 @@
 package io.ostraka.query.search;
 
-import java.nio.ByteOrder;
-import org.bson.BsonType;
 import io.ostraka.core.bson.RawCursor;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
-import org.bson.BsonBinary;
 import io.ostraka.core.bson.RawDocument;
-import org.jspecify.annotations.NullMarked;
-import java.nio.ByteBuffer;
 import io.ostraka.query.value.Values;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.bson.BsonBinary;
+import org.bson.BsonType;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Decodes arrays of numbers, and BSON vectors of floats, bytes or bits. */
 @NullMarked
 public final class Vectors {
@@ -28,7 +29,9 @@ public final class Vectors {
 
     /** Returns null unless the value is a vector of finite numbers. */
     public static float @Nullable [] decode(RawCursor value) {
-        float[] vector = value.isArray() ? ofArray(value.document()) : value.type() == BsonType.BINARY ? ofBinary(value.value().asBinary()) : null;
+        float[] vector = value.isArray()
+                ? ofArray(value.document())
+                : value.type() == BsonType.BINARY ? ofBinary(value.value().asBinary()) : null;
         return vector != null && norm(vector) < MAX_NORM ? vector : null;
     }
 
@@ -47,7 +50,8 @@ public final class Vectors {
             if (!element.isNumber() || length == vector.length) {
                 return null;
             }
-            vector[length++] = (float) (element.type() == BsonType.DOUBLE ? element.float64() : Values.toDouble(element.value()));
+            vector[length++] =
+                    (float) (element.type() == BsonType.DOUBLE ? element.float64() : Values.toDouble(element.value()));
         }
         return Arrays.copyOf(vector, length);
     }

@@ -1,7 +1,5 @@
 package io.ostraka.query.stage;
 
-import io.ostraka.query.search.SearchQuery;
-import io.ostraka.query.search.RankFusion;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.accumulator.AccumulatorKind;
@@ -12,6 +10,8 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.geo.Near;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -332,12 +332,12 @@ public sealed interface Stage {
     }
 
     /** {@code $search} and {@code $vectorSearch}. Always first; the caller supplies the scored documents. */
-record Search(SearchQuery query, BsonValue source) implements Stage {}
+    record Search(SearchQuery query, BsonValue source) implements Stage {}
 
-/** A step of {@link RankFusion}. */
-record Fusion(BsonValue weight) implements Stage {}
+    /** A step of {@link RankFusion}. */
+    record Fusion(BsonValue weight) implements Stage {}
 
-/** Removes metadata from documents. */
+    /** Removes metadata from documents. */
     record Untold() implements Stage {
         public static final String NAME = "$ostrakaUntold";
     }
@@ -408,14 +408,18 @@ record Fusion(BsonValue weight) implements Stage {}
     default Set<Metadata> metadata() {
         return switch (this) {
             case Lookup lookup -> Metadata.named(lookup.source.get("let", new BsonDocument()));
-            case UnionWith _ -> Set.of(); case Search search -> Set.of(search.query.score());
+            case UnionWith _ -> Set.of();
+            case Search search -> Set.of(search.query.score());
             default -> Metadata.named(toBson());
         };
     }
 
     /** Whether the stage must be first. */
     default boolean comesFirst() {
-        return this instanceof FromOutside || this instanceof Documents || this instanceof GeoNear || this instanceof Search;
+        return this instanceof FromOutside
+                || this instanceof Documents
+                || this instanceof GeoNear
+                || this instanceof Search;
     }
 
     /** Whether the stage buffers documents and may spill to disk. */
@@ -481,7 +485,9 @@ record Fusion(BsonValue weight) implements Stage {}
                                 .toList()));
             case SortKeys(var by) ->
                 new BsonDocument(SortKeys.NAME, by.toDocument().toBson());
-            case Search search -> new BsonDocument(search.query.stageName(), search.source); case Fusion(var weight) -> new BsonDocument(RankFusion.STEP, weight); case Untold() -> new BsonDocument(Untold.NAME, new BsonDocument());
+            case Search search -> new BsonDocument(search.query.stageName(), search.source);
+            case Fusion(var weight) -> new BsonDocument(RankFusion.STEP, weight);
+            case Untold() -> new BsonDocument(Untold.NAME, new BsonDocument());
             case Out out -> new BsonDocument("$out", out.source);
             case Merge merge -> new BsonDocument("$merge", merge.source);
         };

@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
@@ -25,6 +24,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.GlobalIndexLookup;
@@ -72,7 +72,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     }
 
     @Override
-    public RawDocument run(AggregateRequest asked, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+    public RawDocument run(AggregateRequest asked, Operation operation) {
+        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         if (request.explain()) {
             return explain.aggregate(request, operation);
         }

@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 
@@ -25,6 +24,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -116,7 +116,9 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         return aggregate(request, operation.request(), ExplainRequest.Verbosity.QUERY_PLANNER, operation);
     }
 
-    private RawDocument aggregate(AggregateRequest asked, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+    private RawDocument aggregate(
+            AggregateRequest asked, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
+        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         AggregateOnCluster.refuseChangeStreams(request.pipeline());
         return ShownView.reading(() -> overCollection(request, sent, verbosity, operation), view -> {
             AggregateRequest under = view.under(request, operation);

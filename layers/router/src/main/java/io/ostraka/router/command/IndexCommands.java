@@ -1,7 +1,5 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.request.catalog.SearchIndexRequest;
-import io.ostraka.query.search.SearchIndexChange;
 import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_INDEX;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
@@ -13,6 +11,7 @@ import io.ostraka.command.request.catalog.CollModRequest;
 import io.ostraka.command.request.catalog.CreateIndexesRequest;
 import io.ostraka.command.request.catalog.DropIndexesRequest;
 import io.ostraka.command.request.catalog.ListIndexesRequest;
+import io.ostraka.command.request.catalog.SearchIndexRequest;
 import io.ostraka.command.request.cluster.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.command.spec.CatalogSpecs;
@@ -28,6 +27,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.value.Values;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -69,7 +69,10 @@ final class IndexCommands {
                 CatalogSpecs.COLL_MOD.handleRaw(this::modify),
                 CatalogSpecs.CREATE_INDEXES.handleRaw(this::create),
                 CatalogSpecs.DROP_INDEXES.handleRaw(this::drop),
-                CatalogSpecs.CREATE_SEARCH_INDEXES.handleRaw(this::changeSearchIndexes), CatalogSpecs.UPDATE_SEARCH_INDEX.handleRaw(this::changeSearchIndexes), CatalogSpecs.DROP_SEARCH_INDEX.handleRaw(this::changeSearchIndexes), plans(CatalogSpecs.PLAN_CACHE_CLEAR),
+                CatalogSpecs.CREATE_SEARCH_INDEXES.handleRaw(this::changeSearchIndexes),
+                CatalogSpecs.UPDATE_SEARCH_INDEX.handleRaw(this::changeSearchIndexes),
+                CatalogSpecs.DROP_SEARCH_INDEX.handleRaw(this::changeSearchIndexes),
+                plans(CatalogSpecs.PLAN_CACHE_CLEAR),
                 plans(CatalogSpecs.PLAN_CACHE_CLEAR_FILTERS),
                 plans(CatalogSpecs.PLAN_CACHE_LIST_FILTERS),
                 plans(CatalogSpecs.PLAN_CACHE_SET_FILTER),
@@ -151,13 +154,15 @@ final class IndexCommands {
     }
 
     RawDocument changeSearchIndexes(SearchIndexRequest request, Operation operation) {
-    BsonDocument reply = new SearchIndexChange(request.namespace(), request.command()).reply();
-    RawDocument ofShards = present(request.namespace().database(), request.namespace().collection(), operation);
-    Optional.ofNullable(ofShards.get("writeConcernError")).ifPresent(error -> reply.put("writeConcernError", error));
-    return RawDocument.of(reply);
-}
+        BsonDocument reply = new SearchIndexChange(request.namespace(), request.command()).reply();
+        RawDocument ofShards =
+                present(request.namespace().database(), request.namespace().collection(), operation);
+        Optional.ofNullable(ofShards.get("writeConcernError"))
+                .ifPresent(error -> reply.put("writeConcernError", error));
+        return RawDocument.of(reply);
+    }
 
-private RawDocument present(String database, String collection, Operation operation) {
+    private RawDocument present(String database, String collection, Operation operation) {
         if (ConfigPassage.concerns(database)) {
             return config.run(operation, false);
         }
@@ -261,21 +266,37 @@ private RawDocument present(String database, String collection, Operation operat
     }
 
     /** The search indexes of a collection, as one of its shards lists them. */
-List<RawDocument> searchIndexes(Routing routing, Operation operation) {
-    RawDocument arguments = RawDocument.of(BsonDocument.parse("{pipeline: [{$listSearchIndexes: {}}], cursor: {}}"));
-    List<RawDocument> all = new ArrayList<>();
-    try {
-        opener.open(routing.namespace().database(), Set.of(one(routing)),
-            shard -> routing.addVersions(new RawBuilder().put("aggregate", routing.namespace().collection()).elements(arguments), shard).build(), false, operation)
-            .cursors().getFirst().forEach(operation, all::add);
-    } catch (CommandException error) {
-        // A shard of an earlier release has none.
-        if (error.code() != ErrorCode.SEARCH_NOT_ENABLED) { throw error; }
+    List<RawDocument> searchIndexes(Routing routing, Operation operation) {
+        RawDocument arguments =
+                RawDocument.of(BsonDocument.parse("{pipeline: [{$listSearchIndexes: {}}], cursor: {}}"));
+        List<RawDocument> all = new ArrayList<>();
+        try {
+            opener.open(
+                            routing.namespace().database(),
+                            Set.of(one(routing)),
+                            shard -> routing.addVersions(
+                                            new RawBuilder()
+                                                    .put(
+                                                            "aggregate",
+                                                            routing.namespace().collection())
+                                                    .elements(arguments),
+                                            shard)
+                                    .build(),
+                            false,
+                            operation)
+                    .cursors()
+                    .getFirst()
+                    .forEach(operation, all::add);
+        } catch (CommandException error) {
+            // A shard of an earlier release has none.
+            if (error.code() != ErrorCode.SEARCH_NOT_ENABLED) {
+                throw error;
+            }
+        }
+        return all;
     }
-    return all;
-}
 
-private static ShardId one(Routing routing) {
+    private static ShardId one(Routing routing) {
         return routing.shards().iterator().next();
     }
 

@@ -1,7 +1,5 @@
 package io.ostraka.router.command;
 
-import io.ostraka.query.search.SearchIndexChange;
-import io.ostraka.command.request.catalog.SearchIndexRequest;
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
@@ -9,12 +7,14 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.catalog.CreateIndexesRequest;
 import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.command.request.catalog.DropIndexesRequest;
+import io.ostraka.command.request.catalog.SearchIndexRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
@@ -84,7 +84,8 @@ final class MovedTarget {
                     CreateIndexesRequest.parse(new Fields("createIndexes", fresh.database(), body, Map.of())),
                     OutputOnCluster.part("createIndexes", fresh.database(), body, operation));
         }
-        copySearchIndexes(fresh, target, operation); services.config()
+        copySearchIndexes(fresh, target, operation);
+        services.config()
                 .order(
                         new BsonDocument("moveCollection", new BsonString(fresh.toString()))
                                 .append("toShard", new BsonString(owner.name())),
@@ -93,17 +94,23 @@ final class MovedTarget {
     }
 
     private void copySearchIndexes(Namespace fresh, Routing target, Operation operation) {
-    BsonArray definitions = new BsonArray();
-    for (RawDocument index : indexes.searchIndexes(target, operation)) {
-        definitions.add(new BsonDocument("name", index.get("name")).append("type", index.get("type")).append("definition", index.get("latestDefinition")));
+        BsonArray definitions = new BsonArray();
+        for (RawDocument index : indexes.searchIndexes(target, operation)) {
+            definitions.add(new BsonDocument("name", index.get("name"))
+                    .append("type", index.get("type"))
+                    .append("definition", index.get("latestDefinition")));
+        }
+        if (!definitions.isEmpty()) {
+            BsonDocument command = new BsonDocument(SearchIndexChange.CREATE, new BsonString(fresh.collection()))
+                    .append("indexes", definitions);
+            var _ = indexes.changeSearchIndexes(
+                    new SearchIndexRequest(fresh, command),
+                    OutputOnCluster.part(
+                            SearchIndexChange.CREATE, fresh.database(), RawDocument.of(command), operation));
+        }
     }
-    if (!definitions.isEmpty()) {
-        BsonDocument command = new BsonDocument(SearchIndexChange.CREATE, new BsonString(fresh.collection())).append("indexes", definitions);
-        var _ = indexes.changeSearchIndexes(new SearchIndexRequest(fresh, command), OutputOnCluster.part(SearchIndexChange.CREATE, fresh.database(), RawDocument.of(command), operation));
-    }
-}
 
-/** The options of a collection, as one shard that has it shows them; empty if there is none. */
+    /** The options of a collection, as one shard that has it shows them; empty if there is none. */
     Optional<BsonDocument> options(Routing target, Operation operation) {
         ShardId owner = target.shards().iterator().next();
         RawDocument list = new RawBuilder()

@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-import io.ostraka.query.search.SearchIndexStatus;
 import static io.ostraka.core.error.ErrorCode.DATA_DISTRIBUTION_NOT_ON_ADMIN;
 import static io.ostraka.core.error.ErrorCode.DATA_DISTRIBUTION_SPEC_NOT_EMPTY;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
@@ -19,6 +18,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.RulesOfCluster;
@@ -58,7 +58,10 @@ final class OutsideDocuments {
         List<RawDocument> rows = switch (stage) {
             case "$collStats", "$indexStats", "$planCacheStats" ->
                 ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
-            case "$listSearchIndexes" -> SearchIndexStatus.combine(ofCollection(stage, source, AggregateOnCluster.namespace(request), operation)); case "$currentOp" -> currentOperations(source, operation);
+            case "$listSearchIndexes" ->
+                SearchIndexStatus.combine(
+                        ofCollection(stage, source, AggregateOnCluster.namespace(request), operation));
+            case "$currentOp" -> currentOperations(source, operation);
             case "$querySettings" -> settings.read(operation).queries().rows(source);
             case "$listSampledQueries" ->
                 new AnalyzerOnCluster(services, settings)

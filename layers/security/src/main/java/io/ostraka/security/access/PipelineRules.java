@@ -28,10 +28,10 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             "$geoNear",
             "$group",
             "$limit",
-            
             "$match",
             "$project",
-            "$rankFusion", "$redact",
+            "$rankFusion",
+            "$redact",
             "$replaceRoot",
             "$replaceWith",
             "$sample",
@@ -46,8 +46,15 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             "$unwind",
             "$vectorSearch");
 
-    private static final Map<String, String> COLLECTION_SOURCES =
-            Map.of("$collStats", "collStats", "$indexStats", "indexStats", "$planCacheStats", "planCacheRead", "$listSearchIndexes", "listSearchIndexes");
+    private static final Map<String, String> COLLECTION_SOURCES = Map.of(
+            "$collStats",
+            "collStats",
+            "$indexStats",
+            "indexStats",
+            "$planCacheStats",
+            "planCacheRead",
+            "$listSearchIndexes",
+            "listSearchIndexes");
     private static final Map<String, String> CLUSTER_SOURCES = Map.of(
             "$currentOp",
             "inprog",

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.ddl;
 
-import io.ostraka.query.search.SearchIndexChange;
 import static io.ostraka.core.error.ErrorCode.CANNOT_DROP_SHARD_KEY_INDEX;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -11,6 +10,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
 import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
@@ -66,7 +66,9 @@ sealed interface ShapeChange {
             case "createIndexes" -> new Create(request);
             case "dropIndexes" -> new Drop(request);
             case "collMod" -> new Modify(request);
-            case SearchIndexChange.CREATE, SearchIndexChange.UPDATE, SearchIndexChange.DROP -> new SearchIndexes(request); default -> throw new IllegalArgumentException(request.command().getFirstKey());
+            case SearchIndexChange.CREATE, SearchIndexChange.UPDATE, SearchIndexChange.DROP ->
+                new SearchIndexes(request);
+            default -> throw new IllegalArgumentException(request.command().getFirstKey());
         };
     }
 
@@ -225,21 +227,28 @@ sealed interface ShapeChange {
     }
 
     /** A change of search indexes. Shards get the resulting options, because repeating the command itself would fail. */
-record SearchIndexes(ChangeCollection.Request request) implements ShapeChange {
-    @Override
-    public void check(BsonDocument shapes) { for (BsonValue shape : shapes.values()) { var _ = order(shape.asDocument()); } }
+    record SearchIndexes(ChangeCollection.Request request) implements ShapeChange {
+        @Override
+        public void check(BsonDocument shapes) {
+            for (BsonValue shape : shapes.values()) {
+                var _ = order(shape.asDocument());
+            }
+        }
 
-    @Override
-    public BsonDocument order(BsonDocument shape) {
-        BsonDocument options = new SearchIndexChange(request.namespace(), request.command()).applyTo(shape.getDocument("options"));
-        return undo(shape.clone().append("options", options)).orElseThrow();
+        @Override
+        public BsonDocument order(BsonDocument shape) {
+            BsonDocument options =
+                    new SearchIndexChange(request.namespace(), request.command()).applyTo(shape.getDocument("options"));
+            return undo(shape.clone().append("options", options)).orElseThrow();
+        }
+
+        @Override
+        public Optional<BsonDocument> undo(BsonDocument shape) {
+            return new Modify(request).undo(shape);
+        }
     }
 
-    @Override
-    public Optional<BsonDocument> undo(BsonDocument shape) { return new Modify(request).undo(shape); }
-}
-
-/** {@code collMod}. */
+    /** {@code collMod}. */
     record Modify(ChangeCollection.Request request) implements ShapeChange {
         private static final Set<String> VALIDATION_FIELDS =
                 Set.of("collMod", "collectionUUID", "validator", "validationLevel", "validationAction");

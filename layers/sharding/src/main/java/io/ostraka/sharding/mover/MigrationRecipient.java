@@ -321,7 +321,8 @@ final class MigrationRecipient extends CopyStream {
     }
 
     @Override
-    protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) { parts.awaitSearchIndexes(namespace());
+    protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
+        parts.awaitSearchIndexes(namespace());
         long now = parts.clock().nanos();
         List<List<RawDocument>> pieces =
                 buffer.split(batch.documents(), parts.writes().proposer().bulkFactor());

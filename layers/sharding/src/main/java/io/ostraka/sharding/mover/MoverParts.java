@@ -1,13 +1,13 @@
 package io.ostraka.sharding.mover;
 
-import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Views;
@@ -57,9 +57,14 @@ public record MoverParts(
     }
 
     /** Keeps a clone from outrunning the search indexes of its target, which must answer as soon as it commits. */
-public void awaitSearchIndexes(Namespace target) { views().catalog().find(target).filter(CollectionEntry::hasSearchIndexes).ifPresent(collection -> views().search().awaitIndexed(collection, batchWrite()::checkAlive)); }
+    public void awaitSearchIndexes(Namespace target) {
+        views().catalog()
+                .find(target)
+                .filter(CollectionEntry::hasSearchIndexes)
+                .ifPresent(collection -> views().search().awaitIndexed(collection, batchWrite()::checkAlive));
+    }
 
-/** Runs a command on the other side. */
+    /** Runs a command on the other side. */
     public RawDocument call(String host, BsonDocument command) {
         return client.run(host, "admin", RawDocument.of(command), operation(command.getFirstKey()));
     }

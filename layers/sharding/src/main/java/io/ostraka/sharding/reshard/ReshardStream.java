@@ -154,7 +154,8 @@ final class ReshardStream extends CopyStream {
     }
 
     @Override
-    protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) { parts.awaitSearchIndexes(plan.hidden());
+    protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) {
+        parts.awaitSearchIndexes(plan.hidden());
         counts.cloned(writer.insertCloned(batch.documents(), stored(next), writing()), batch.bytes());
         position = next;
     }

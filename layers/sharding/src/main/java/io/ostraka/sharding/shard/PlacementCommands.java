@@ -194,8 +194,7 @@ public final class PlacementCommands {
         boolean reported = request.onlyAsk().isEmpty();
         if (reported && mine.isEmpty()) {
             throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
-                    "This server does not have the data of shard '%s'. See docs/runbooks/rejoin.md.",
-                    request.shard());
+                    "This server does not have the data of shard '%s'. See docs/runbooks/rejoin.md.", request.shard());
         }
         String config = request.configsvrConnectionString();
         if (!request.onlyAsk().orElse(false)

@@ -80,7 +80,9 @@ class GeneratedCasesTest {
                 .as("other error differences; %s", context)
                 .isLessThanOrEqualTo(report.total(CASES) / 100);
         subjects.removeAll(DocumentedDifferences.subjects());
-        assertThat(subjects).as("subjects missing from docs/reference/differences.md").isEmpty();
+        assertThat(subjects)
+                .as("subjects missing from docs/reference/differences.md")
+                .isEmpty();
     }
 
     private void run(Family family, long cases) {

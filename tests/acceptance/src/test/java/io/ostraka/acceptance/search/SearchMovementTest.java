@@ -1,32 +1,35 @@
 package io.ostraka.acceptance.search;
 
-import org.junit.jupiter.api.Test;
+import static io.ostraka.acceptance.support.Awaiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import io.ostraka.acceptance.support.Admin;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletableFuture;
 import java.util.Comparator;
-import org.junit.jupiter.api.io.TempDir;
-import io.ostraka.acceptance.support.TestSize;
-import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
-import io.ostraka.server.embedded.ClusterSettings;
-import com.mongodb.client.MongoClient;
-import java.io.IOException;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.bson.Document;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.ostraka.acceptance.support.Awaiting.await;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class SearchMovementTest {
     @TempDir
     Path directory;
 
     @Test
     void resultsStayCompleteWhileDataMoves() {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2)); MongoClient client = MongoClients.create(cluster.connectionString())) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
             Admin admin = new Admin(client);
             admin.run("{balancerStop: 1}");
             admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
@@ -34,9 +37,12 @@ class SearchMovementTest {
             corpus.insert(TestSize.of(600, 20_000));
             corpus.createIndexes();
             admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
-            for (String command : List.of("{moveRange: 'd.c', min: {_id: 20}, max: {_id: MaxKey}, toShard: 'shard1'}",
+            for (String command : List.of(
+                    "{moveRange: 'd.c', min: {_id: 20}, max: {_id: MaxKey}, toShard: 'shard1'}",
                     "{moveRange: 'd.c', min: {_id: 20}, max: {_id: 300}, toShard: 'shard0', waitForDelete: true}",
-                    "{reshardCollection: 'd.c', key: {group: 'hashed'}, reversible: true}", "{revertReshardCollection: 'd.c'}", "{unshardCollection: 'd.c', toShard: 'shard1'}")) {
+                    "{reshardCollection: 'd.c', key: {group: 'hashed'}, reversible: true}",
+                    "{revertReshardCollection: 'd.c'}",
+                    "{unshardCollection: 'd.c', toShard: 'shard1'}")) {
                 CompletableFuture<Document> moving = CompletableFuture.supplyAsync(() -> admin.run(command));
                 while (!moving.isDone()) {
                     corpus.writeAndCheck();
@@ -52,7 +58,9 @@ class SearchMovementTest {
 
     @Test
     void aDamagedIndexIsRebuiltAndADroppedOneIsDeleted() throws IOException {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1).withFolder(directory)); MongoClient client = MongoClients.create(cluster.connectionString())) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
             Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
             corpus.insert(4_500);
             corpus.createIndexes();
@@ -60,7 +68,10 @@ class SearchMovementTest {
             cluster.faults().stop("shard0");
             Path largest;
             try (Stream<Path> files = Files.walk(directory)) {
-                largest = files.filter(file -> directory.relativize(file).toString().contains("search")).max(Comparator.comparing(file -> file.toFile().length())).orElseThrow();
+                largest = files.filter(
+                                file -> directory.relativize(file).toString().contains("search"))
+                        .max(Comparator.comparingLong(file -> file.toFile().length()))
+                        .orElseThrow();
             }
             byte[] bytes = Files.readAllBytes(largest);
             bytes[bytes.length / 2]++;
@@ -68,7 +79,8 @@ class SearchMovementTest {
             cluster.faults().heal();
             Corpus.awaitReady(corpus.collection);
             corpus.writeAndCheck();
-            assertThat(Files.exists(largest) && Arrays.equals(Files.readAllBytes(largest), bytes)).isFalse();
+            assertThat(Files.exists(largest) && Arrays.equals(Files.readAllBytes(largest), bytes))
+                    .isFalse();
 
             corpus.collection.drop();
             await(() -> !Files.exists(largest.getParent()));
@@ -78,7 +90,9 @@ class SearchMovementTest {
     @Test
     @Tag("long")
     void aNewPrimaryHasItsOwnIndex() {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1).withMembers(3)); MongoClient client = MongoClients.create(cluster.connectionString())) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withMembers(3));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
             Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
             corpus.insert(500);
             corpus.createIndexes();

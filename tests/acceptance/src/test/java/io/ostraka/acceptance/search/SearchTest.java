@@ -1,23 +1,25 @@
 package io.ostraka.acceptance.search;
 
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import com.mongodb.client.MongoDatabase;
-import com.mongodb.client.MongoClients;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.ostraka.acceptance.support.Admin;
-import java.util.ArrayList;
-import com.mongodb.client.MongoCollection;
-import org.junit.jupiter.api.BeforeAll;
-import io.ostraka.server.embedded.EmbeddedCluster;
-import java.util.List;
-import io.ostraka.server.embedded.ClusterSettings;
-import com.mongodb.client.MongoClient;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.bson.Document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Runs each search on an unsharded and on a sharded collection. */
 class SearchTest {
     private static final String NEAR = "$vectorSearch: {index: 'vectors', path: 'v', queryVector: [1, 0], ";
@@ -59,12 +61,17 @@ class SearchTest {
     }
 
     private static List<Document> run(String name, String pipeline) {
-        return database.getCollection(name).aggregate(parse(pipeline.replace("SELF", name))).into(new ArrayList<>());
+        return database.getCollection(name)
+                .aggregate(parse(pipeline.replace("SELF", name)))
+                .into(new ArrayList<>());
     }
 
     private static void finds(String pipeline, Object... ids) {
         for (String name : List.of("plain", "sharded")) {
-            assertThat(run(name, pipeline)).as(name + pipeline).map(found -> found.get("_id")).containsExactly(ids);
+            assertThat(run(name, pipeline))
+                    .as(name + pipeline)
+                    .map(found -> found.get("_id"))
+                    .containsExactly(ids);
         }
     }
 
@@ -101,43 +108,84 @@ class SearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "{tag: 'b'}", "{tag: null}", "{tag: {$ne: 'a'}}", "{tag: {$nin: [null, 'b']}}", "{tag: {$exists: false}}", "{tag: {$gt: 'a', $lt: 'b'}}", "{n: {$lt: 'x'}}", "{$or: [{n: 1}, {n: {$not: {$lt: 3.5}}}]}", "{n: {$in: []}}"})
+    @ValueSource(
+            strings = {
+                "{}",
+                "{tag: 'b'}",
+                "{tag: null}",
+                "{tag: {$ne: 'a'}}",
+                "{tag: {$nin: [null, 'b']}}",
+                "{tag: {$exists: false}}",
+                "{tag: {$gt: 'a', $lt: 'b'}}",
+                "{n: {$lt: 'x'}}",
+                "{$or: [{n: 1}, {n: {$not: {$lt: 3.5}}}]}",
+                "{n: {$in: []}}"
+            })
     void vectorFiltersAgreeWithQueries(String filter) {
-        finds("{" + NEAR + "limit: 2, numCandidates: 4, filter: " + filter + "}}",
-                run("plain", "{$limit: 4}, {$match: " + filter + "}, {$limit: 2}").stream().map(found -> found.get("_id")).toArray());
+        finds(
+                "{" + NEAR + "limit: 2, numCandidates: 4, filter: " + filter + "}}",
+                run("plain", "{$limit: 4}, {$match: " + filter + "}, {$limit: 2}").stream()
+                        .map(found -> found.get("_id"))
+                        .toArray());
     }
 
     @Test
     void searchesCombineWithJoinsAndFusion() {
         String vector = "{" + NEAR + "limit: 3, exact: true}}";
-        finds("{$match: {_id: 0}}, {$unionWith: {coll: 'SELF', pipeline: [" + vector + "]}}" + score("vectorSearchScore"), 1.0, 0.9, 0.5);
-        finds("{$lookup: {from: 'SELF', localField: 'n', foreignField: 'n', as: 'r', pipeline: [" + vector + "]}}, {$unwind: '$r'}, {$sort: {_id: 1}}", 1, 2, 3);
-        String fusion = "{$rankFusion: {input: {pipelines: {a: [" + vector + "], b: [{$search: {text: {path: 'title', query: 'cat'}}}]}}, combination: {weights: {b: 61}}}}";
+        finds(
+                "{$match: {_id: 0}}, {$unionWith: {coll: 'SELF', pipeline: [" + vector + "]}}"
+                        + score("vectorSearchScore"),
+                1.0,
+                0.9,
+                0.5);
+        finds(
+                "{$lookup: {from: 'SELF', localField: 'n', foreignField: 'n', as: 'r', pipeline: [" + vector
+                        + "]}}, {$unwind: '$r'}, {$sort: {_id: 1}}",
+                1,
+                2,
+                3);
+        String fusion = "{$rankFusion: {input: {pipelines: {a: [" + vector
+                + "], b: [{$search: {text: {path: 'title', query: 'cat'}}}]}}, combination: {weights: {b: 61}}}}";
         finds(fusion, 3, 1, 2);
         finds(fusion + score("score"), 1.016, 0.016, 0.016);
     }
 
     @Test
     void aFilterOnTheShardKeyReachesOneShard() {
-        for (String stage : List.of("{" + NEAR + "limit: 1, exact: true, filter: {n: 1}}}", "{$search: {equals: {path: 'n', value: 1}}}")) {
-            assertThat(database.getCollection("sharded").aggregate(parse(stage)).explain().get("shards", Document.class)).hasSize(1);
+        for (String stage : List.of(
+                "{" + NEAR + "limit: 1, exact: true, filter: {n: 1}}}", "{$search: {equals: {path: 'n', value: 1}}}")) {
+            assertThat(database.getCollection("sharded")
+                            .aggregate(parse(stage))
+                            .explain()
+                            .get("shards", Document.class))
+                    .hasSize(1);
         }
     }
 
     @Test
     void errorsNameWhatIsWrong() {
-        Map.of("{$search: {text: {path: 'title', query: 'a', synonyms: 's'}}}", "'synonyms'", "{$search: {autocomplete: {}}}", "'autocomplete'",
-                "{$search: {index: 'none', exists: {path: 'n'}}}", "'none' does not exist",
-                "{" + NEAR + "limit: 1, exact: true, filter: {title: 'a'}}}", "'title' needs to be indexed",
-                "{" + NEAR.replace("1, 0", "1") + "limit: 1, exact: true}}", "has 1 dimensions")
-                .forEach((stage, message) -> assertThatThrownBy(() -> run("sharded", stage)).hasMessageContaining(message));
+        Map.of(
+                        "{$search: {text: {path: 'title', query: 'a', synonyms: 's'}}}",
+                        "'synonyms'",
+                        "{$search: {autocomplete: {}}}",
+                        "'autocomplete'",
+                        "{$search: {index: 'none', exists: {path: 'n'}}}",
+                        "'none' does not exist",
+                        "{" + NEAR + "limit: 1, exact: true, filter: {title: 'a'}}}",
+                        "'title' needs to be indexed",
+                        "{" + NEAR.replace("1, 0", "1") + "limit: 1, exact: true}}",
+                        "has 1 dimensions")
+                .forEach((stage, message) ->
+                        assertThatThrownBy(() -> run("sharded", stage)).hasMessageContaining(message));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "sharded"})
     void indexesAreListedUpdatedAndDropped(String name) {
         MongoCollection<Document> collection = database.getCollection(name);
-        assertThat(collection.listSearchIndexes().name("vectors").first()).containsEntry("numDocs", 6L).containsEntry("numMalformedVectors", 2L);
+        assertThat(collection.listSearchIndexes().name("vectors").first())
+                .containsEntry("numDocs", 6L)
+                .containsEntry("numMalformedVectors", 2L);
         Document definition = Document.parse("{mappings: {dynamic: true}}");
         assertThatThrownBy(() -> collection.createSearchIndex(definition)).hasMessageContaining("IndexAlreadyExists");
 
@@ -150,6 +198,7 @@ class SearchTest {
         assertThat(run(name, search)).hasSize(2);
         collection.dropSearchIndex("other");
         assertThatThrownBy(() -> run(name, search)).hasMessageContaining("IndexNotFound");
-        assertThat(database.listCollections().first().get("options", Document.class)).isEmpty();
+        assertThat(database.listCollections().first().get("options", Document.class))
+                .isEmpty();
     }
 }

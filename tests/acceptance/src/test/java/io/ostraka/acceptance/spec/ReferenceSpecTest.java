@@ -59,6 +59,8 @@ class ReferenceSpecTest {
         Set<String> subjects = new TreeSet<>();
         SpecPage.all().forEach(page -> subjects.addAll(page.differences().values()));
         subjects.removeAll(DocumentedDifferences.subjects());
-        assertThat(subjects).as("subjects missing from docs/reference/differences.md").isEmpty();
+        assertThat(subjects)
+                .as("subjects missing from docs/reference/differences.md")
+                .isEmpty();
     }
 }

@@ -1,12 +1,13 @@
 package io.ostraka.command.request.catalog;
 
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonArray;
-import org.bson.BsonString;
 import io.ostraka.command.dispatch.Fields;
-import org.bson.BsonDocument;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * A command that creates, updates or drops search indexes.
  *
@@ -16,7 +17,11 @@ import io.ostraka.core.placement.Namespace;
 public record SearchIndexRequest(Namespace namespace, BsonDocument command) {
     public static SearchIndexRequest parseCreate(Fields fields) {
         SearchIndexRequest request = parse(fields);
-        request.command.put("indexes", new BsonArray(fields.requiredDocuments("indexes").stream().map(RawDocument::toBson).toList()));
+        request.command.put(
+                "indexes",
+                new BsonArray(fields.requiredDocuments("indexes").stream()
+                        .map(RawDocument::toBson)
+                        .toList()));
         return request;
     }
 

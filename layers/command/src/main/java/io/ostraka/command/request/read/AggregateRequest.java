@@ -84,9 +84,12 @@ public record AggregateRequest(
                 fields.bool("allowDiskUse", true));
     }
 
-    public AggregateRequest withPipeline(List<RawDocument> stages) { return new AggregateRequest(database, collection, stages, explain, batchSize, hint, collation, let, bypassValidation, allowDiskUse); }
+    public AggregateRequest withPipeline(List<RawDocument> stages) {
+        return new AggregateRequest(
+                database, collection, stages, explain, batchSize, hint, collation, let, bypassValidation, allowDiskUse);
+    }
 
-private static Optional<String> databaseWide(Fields fields) {
+    private static Optional<String> databaseWide(Fields fields) {
         if (fields.own().isNumber() && fields.own().asNumber().doubleValue() == 1) {
             return Optional.empty();
         }

@@ -108,7 +108,8 @@ public final class AnalyzerCommands {
 
         RunContext context = opener.spilling(opener.context(operation), true, operation);
         try (SnapshotOpener.Opened opened = opener.open(operation, request.namespace())) {
-            ForeignCollections collections = ForeignReads.in(opener, 
+            ForeignCollections collections = ForeignReads.in(
+                            opener,
                             operation,
                             opened.view(),
                             views.catalog(),

@@ -1,6 +1,5 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.query.search.SearchIndexSpec;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
@@ -18,6 +17,7 @@ import io.ostraka.node.crud.Inserter;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.execute.Source;
+import io.ostraka.query.search.SearchIndexSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -66,7 +66,8 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
                 throw NAMESPACE_EXISTS.because(
                         "cloneCollectionAsCapped failed - destination collection %s already exists", to);
             }
-            BsonDocument options = CappedBounds.capped(SearchIndexSpec.replaceIn(source.options(), List.of()), request.size());
+            BsonDocument options =
+                    CappedBounds.capped(SearchIndexSpec.replaceIn(source.options(), List.of()), request.size());
             collectionWriter.createFilled(
                     to, options, temporary -> copy(opened, source, temporary, request.size(), operation), operation);
         }

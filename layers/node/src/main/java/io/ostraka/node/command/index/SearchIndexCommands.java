@@ -1,29 +1,33 @@
 package io.ostraka.node.command.index;
 
-import java.util.List;
-import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.catalog.CatalogChange;
-import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.catalog.DefinitionLimit;
-import io.ostraka.node.write.WriteParts;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.operation.Operation;
-import org.bson.BsonDocument;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.spec.CatalogSpecs;
-import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.command.request.catalog.SearchIndexRequest;
-import io.ostraka.query.search.SearchIndexSpec;
+import io.ostraka.command.spec.CatalogSpecs;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.DefinitionLimit;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.search.SearchIndexSelector;
+import io.ostraka.query.search.SearchIndexSpec;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
 /** Changes and lists the search indexes of a member's collections. Builds run in the background. */
 @NullMarked
 public record SearchIndexCommands(WriteParts parts) {
     public List<Command<?>> all() {
-        return List.of(CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run), CatalogSpecs.UPDATE_SEARCH_INDEX.handle(this::run), CatalogSpecs.DROP_SEARCH_INDEX.handle(this::run));
+        return List.of(
+                CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run),
+                CatalogSpecs.UPDATE_SEARCH_INDEX.handle(this::run),
+                CatalogSpecs.DROP_SEARCH_INDEX.handle(this::run));
     }
 
     private BsonDocument run(SearchIndexRequest request, Operation operation) {
@@ -33,10 +37,12 @@ public record SearchIndexCommands(WriteParts parts) {
         parts.guard().arrive(operation, namespace);
         var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
-            CollectionEntry entry = existing.orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist.", namespace));
+            CollectionEntry entry = existing.orElseThrow(
+                    () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist.", namespace));
             entry.checkIsCollection();
             BsonDocument options = change.applyTo(entry.options());
-            DefinitionLimit.checkReplacement(parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+            DefinitionLimit.checkReplacement(
+                    parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
             changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
             return true;
         });
@@ -46,7 +52,11 @@ public record SearchIndexCommands(WriteParts parts) {
     /** Returns the documents of {@code $listSearchIndexes}. */
     public List<RawDocument> list(SnapshotOpener.Opened opened, BsonDocument options) {
         SearchIndexSelector selector = SearchIndexSelector.ofListing(options);
-        return opened.collection().stream().flatMap(collection -> SearchIndexSpec.allIn(collection.options()).stream().filter(selector::selects)
-                .map(index -> parts.views().search().status(collection, index).toListing(index))).toList();
+        return opened.collection().stream()
+                .flatMap(collection -> SearchIndexSpec.allIn(collection.options()).stream()
+                        .filter(selector::selects)
+                        .map(index ->
+                                parts.views().search().status(collection, index).toListing(index)))
+                .toList();
     }
 }

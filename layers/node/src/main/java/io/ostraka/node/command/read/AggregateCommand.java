@@ -1,7 +1,5 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.query.search.RankFusion;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
@@ -15,6 +13,7 @@ import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
@@ -43,6 +42,7 @@ import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentFragments;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.RankFusion;
 import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Map;
@@ -204,7 +204,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     }
 
     /** Expands {@code $rankFusion}, and rewrites a request on a view to use the underlying collection. */
-    AggregateRequest resolved(AggregateRequest asked, Operation operation) { AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+    AggregateRequest resolved(AggregateRequest asked, Operation operation) {
+        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
         Optional<ResolvedView> view =
                 request.collection().flatMap(name -> reading.view(operation, new Namespace(request.database(), name)));
         if (view.isEmpty()) {
@@ -291,8 +292,13 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             return pipeline.open(ownDocuments(request, pipeline, opened, operation), context);
         }
         if (pipeline.search().isPresent()) {
-if (request.hint().isPresent()) { throw ErrorCode.BAD_VALUE.because("A search stage cannot have a hint"); }
-return pipeline.open(reading.search(opened.collection(), pipeline.search().get(), context, operation), context); } Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
+            if (request.hint().isPresent()) {
+                throw ErrorCode.BAD_VALUE.because("A search stage cannot have a hint");
+            }
+            return pipeline.open(
+                    reading.search(opened.collection(), pipeline.search().get(), context, operation), context);
+        }
+        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
         Optional<PipelinePlan> special = opened.collection()
                 .flatMap(collection -> PipelinePlan.of(opened.view(), collection, selection, pushdown.rest()));

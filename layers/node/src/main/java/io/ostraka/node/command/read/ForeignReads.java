@@ -1,6 +1,5 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -12,6 +11,7 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.ResolvedView;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -38,9 +38,20 @@ public final class ForeignReads implements ForeignCollections {
     private final Catalog current;
     private final String database;
     private final RunContext context;
-    private final Permit permit; private final SnapshotOpener opener; private final Operation operation;
+    private final Permit permit;
+    private final SnapshotOpener opener;
+    private final Operation operation;
 
-    private ForeignReads(View view, Catalog current, String database, RunContext context, SnapshotOpener opener, Operation operation) { this.opener = opener; this.operation = operation; this.permit = operation.client().permit();
+    private ForeignReads(
+            View view,
+            Catalog current,
+            String database,
+            RunContext context,
+            SnapshotOpener opener,
+            Operation operation) {
+        this.opener = opener;
+        this.operation = operation;
+        this.permit = operation.client().permit();
         this.view = view;
         this.current = current;
         this.database = database;
@@ -48,9 +59,14 @@ public final class ForeignReads implements ForeignCollections {
     }
 
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
-    public static RunContext in(SnapshotOpener opener, Operation operation, View view, Catalog current, String database, RunContext context) {
-        return context.with(new ForeignReads(
-                view, current, database, context, opener, operation));
+    public static RunContext in(
+            SnapshotOpener opener,
+            Operation operation,
+            View view,
+            Catalog current,
+            String database,
+            RunContext context) {
+        return context.with(new ForeignReads(view, current, database, context, opener, operation));
     }
 
     /** Refuses a router's pipeline unless this shard holds all foreign documents that it can join. */
@@ -122,7 +138,11 @@ public final class ForeignReads implements ForeignCollections {
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
         permit.check(source);
         Optional<ReadableCollection> stored = view.readable(source).filter(entry -> !entry.isView());
-        if (pipeline.search().isPresent()) { DocumentStream found = opener.search(stored, pipeline.search().get(), own, operation); return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own); } Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(stored));
+        if (pipeline.search().isPresent()) {
+            DocumentStream found = opener.search(stored, pipeline.search().get(), own, operation);
+            return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own);
+        }
+        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(stored));
         FindQuery query = new FindQuery(
                 pushdown.filter(),
                 pushdown.sort(),

@@ -141,7 +141,8 @@ public final class QueryExplainer {
                 shown.putAll(parts(opened, namespace, query, PlanConsumer.READ, verbosity, operation));
                 return finish(shown, command);
             }
-            RunContext context = ForeignReads.in(reading, 
+            RunContext context = ForeignReads.in(
+                    reading,
                     operation,
                     opened.view(),
                     current,
@@ -149,12 +150,20 @@ public final class QueryExplainer {
                     reading.context(operation).with(query.collation()));
             Selection selection = Selection.of(query, context);
             Optional<PipelinePlan> special = opened.collection()
-                    .filter(_ -> !pipeline.hasOwnDocuments() && pipeline.search().isEmpty())
+                    .filter(_ ->
+                            !pipeline.hasOwnDocuments() && pipeline.search().isEmpty())
                     .flatMap(entry -> PipelinePlan.of(opened.view(), entry, selection, pushdown.rest()));
             Pipeline rest = special.map(PipelinePlan::rest).orElse(pushdown.rest());
             CountedPipeline counted = new CountedPipeline(rest.withoutWriter(), clock::nanos);
             BsonArray stages = new BsonArray();
-            if (pipeline.search().isPresent()) { if (verbosity != QUERY_PLANNER) { counted.run(reading.search(opened.collection(), pipeline.search().get(), context, operation), context); } } else if (!pipeline.hasOwnDocuments()) {
+            if (pipeline.search().isPresent()) {
+                if (verbosity != QUERY_PLANNER) {
+                    counted.run(
+                            reading.search(
+                                    opened.collection(), pipeline.search().get(), context, operation),
+                            context);
+                }
+            } else if (!pipeline.hasOwnDocuments()) {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
                 Optional<PlanChoice> choice = opened.collection()
                         .map(entry -> special.map(chosen -> PlanChoice.only(chosen.plan()))

@@ -1,8 +1,5 @@
 package io.ostraka.node.command.support;
 
-import java.util.List;
-import io.ostraka.query.run.DocumentStream;
-import io.ostraka.query.search.SearchQuery;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
@@ -47,7 +44,10 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.AllowedIndexes;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.search.SearchQuery;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -249,15 +249,18 @@ public final class SnapshotOpener {
     }
 
     /** Runs a search stage. Search indexes have no history, so they serve neither transactions nor snapshot reads. */
-public DocumentStream search(Optional<ReadableCollection> collection, SearchQuery query, RunContext context, Operation operation) {
-    operation.refuseInTransaction(query.stageName());
-    if (time(operation, "atClusterTime").isPresent()) {
-        throw INVALID_OPTIONS.because("%s does not support readConcern level snapshot", query.stageName());
+    public DocumentStream search(
+            Optional<ReadableCollection> collection, SearchQuery query, RunContext context, Operation operation) {
+        operation.refuseInTransaction(query.stageName());
+        if (time(operation, "atClusterTime").isPresent()) {
+            throw INVALID_OPTIONS.because("%s does not support readConcern level snapshot", query.stageName());
+        }
+        return collection
+                .map(found -> views.search().search(found, query, context))
+                .orElseGet(() -> DocumentStream.of(List.of()));
     }
-    return collection.map(found -> views.search().search(found, query, context)).orElseGet(() -> DocumentStream.of(List.of()));
-}
 
-/** Returns the latest catalog, which defines views for reads at any time. */
+    /** Returns the latest catalog, which defines views for reads at any time. */
     public Catalog currentCatalog() {
         return views.catalog();
     }

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.collections;
 
-import io.ostraka.query.search.SearchIndexChange;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
@@ -13,6 +12,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -136,11 +136,16 @@ public final class ChangeCollectionCommand {
                                 operation,
                                 () -> confirmIndexes(row, command, operation))
                         .orElseThrow(() -> e);
-            } if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS && SearchIndexChange.isOne(command)) {
-// Applications create their indexes at startup, and expect IndexAlreadyExists.
-ShardId owner = changes.owners(row.namespace(), row.generation()).iterator().next();
-ShapeReply shape = ShapeReply.parse(shards.call(owner, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
-var _ = new SearchIndexChange(row.namespace(), command).applyTo(shape.options()); }
+            }
+            if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS && SearchIndexChange.isOne(command)) {
+                // Applications create their indexes at startup, and expect IndexAlreadyExists.
+                ShardId owner = changes.owners(row.namespace(), row.generation())
+                        .iterator()
+                        .next();
+                ShapeReply shape = ShapeReply.parse(shards.call(
+                        owner, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
+                var _ = new SearchIndexChange(row.namespace(), command).applyTo(shape.options());
+            }
             throw e;
         }
     }

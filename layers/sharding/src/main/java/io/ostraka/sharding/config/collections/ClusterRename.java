@@ -194,7 +194,8 @@ public final class ClusterRename {
         ShapeReply copied = lookup.shape(temporary, operation);
         ShapeReply now = lookup.shape(target, operation);
         if (!ListedOptions.areEquivalent(comparableOptions(copied), comparableOptions(now))
-                || !OutTarget.haveSameSearchIndexes(copied.options(), now.options()) || !copied.indexes().containsAll(now.indexes())) {
+                || !OutTarget.haveSameSearchIndexes(copied.options(), now.options())
+                || !copied.indexes().containsAll(now.indexes())) {
             throw OutTarget.changed(target.namespace());
         }
     }

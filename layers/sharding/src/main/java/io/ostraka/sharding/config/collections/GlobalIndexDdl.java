@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.collections;
 
-import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -9,6 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.GlobalOption;
@@ -53,7 +53,10 @@ final class GlobalIndexDdl {
     }
 
     /** Runs a command. {@code locally} runs what remains of it on the shards, and returns their replies. */
-    BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) { if (SearchIndexChange.isOne(command)) { SearchIndexChange.checkFormat(services.store().formatVersion()); }
+    BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) {
+        if (SearchIndexChange.isOne(command)) {
+            SearchIndexChange.checkFormat(services.store().formatVersion());
+        }
         if (collection.isUnsplittable()) {
             return locally.apply(command);
         }
@@ -67,7 +70,10 @@ final class GlobalIndexDdl {
     }
 
     /** Throws if a command that runs on the shards alone would break a global index. The caller holds the DDL lock. */
-    static void checkLocalChange(CollectionRow collection, BsonDocument command) { if (SearchIndexChange.isOne(command)) { return; }
+    static void checkLocalChange(CollectionRow collection, BsonDocument command) {
+        if (SearchIndexChange.isOne(command)) {
+            return;
+        }
         for (BsonValue spec :
                 collection.isUnsplittable() ? new BsonArray() : command.getArray("indexes", new BsonArray())) {
             checkUnique(collection, spec.asDocument(), StoredGlobalIndex::isSettled);
