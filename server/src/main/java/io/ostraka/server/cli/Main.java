@@ -35,7 +35,7 @@ public final class Main {
               install   Install the Maven artifacts locally (from a source tree)
               version   Print the version
 
-            ostraka COMMAND --help lists a command's options.
+            ostraka COMMAND --help lists a command's options. The manual starts at docs/README.md.
             """;
 
     private Main() {}

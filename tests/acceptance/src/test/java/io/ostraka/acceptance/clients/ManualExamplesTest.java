@@ -32,7 +32,7 @@ class ManualExamplesTest {
         try (EmbeddedCluster cluster = EmbeddedCluster.start()) {
             Clients.Ran result = Clients.mongoshFile(cluster.connectionString(), script.toString());
             assertThat(result.exitCode()).as(result.output()).isZero();
-            assertThat(result.output()).contains("users: 50000");
+            assertThat(result.output()).contains("users: 50000", "1 / 2,1 / 1,2");
         }
     }
 }

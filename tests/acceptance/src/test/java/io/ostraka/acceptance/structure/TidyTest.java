@@ -10,6 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Rules about files. */
@@ -17,6 +20,8 @@ class TidyTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final int LINES_MAX = 800;
     private static final int USUAL_LINES = 400;
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]+))?\\)");
+    private static final Pattern PAGE_PATH = Pattern.compile("(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
 
     private static List<Path> sources() throws IOException {
         return files(ROOT, ".java");
@@ -109,15 +114,51 @@ class TidyTest {
     void linksInDocumentsLeadSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : files(ROOT, ".md")) {
-            var links = java.util.regex.Pattern.compile("\\]\\(([^)#:]+)\\)")
-                    .matcher(Files.readString(page, StandardCharsets.UTF_8));
+            Matcher links = LINK.matcher(Files.readString(page));
             while (links.find()) {
-                if (!Files.exists(page.resolveSibling(links.group(1)))) {
-                    broken.add(ROOT.relativize(page) + " → " + links.group(1));
+                if (!exists(links.group(1).isEmpty() ? page : page.resolveSibling(links.group(1)), links.group(2))) {
+                    broken.add(ROOT.relativize(page) + " → " + links.group());
                 }
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void pagesNamedInCodeAndMessagesExist() throws IOException {
+        List<Path> code = new ArrayList<>(List.of(ROOT.resolve("ostraka"), ROOT.resolve("pom.xml")));
+        for (String directory : List.of(
+                "build-support",
+                "examples",
+                "layers",
+                "packaging",
+                "server",
+                "tools",
+                "tests/acceptance",
+                "tests/bench")) {
+            code.addAll(files(ROOT.resolve(directory), ""));
+        }
+        List<String> broken = new ArrayList<>();
+        for (Path file : code) {
+            Matcher paths = PAGE_PATH.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+            while (paths.find()) {
+                if (!exists(ROOT.resolve(paths.group(1)), paths.group(2))) {
+                    broken.add(ROOT.relativize(file) + " → " + paths.group());
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    private static boolean exists(Path page, String anchor) throws IOException {
+        return Files.exists(page)
+                && (anchor == null
+                        || Files.readAllLines(page).stream()
+                                .filter(line -> line.startsWith("#"))
+                                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                                        .replaceAll("^#+ |[^\\w -]", "")
+                                        .replace(' ', '-'))
+                                .anyMatch(anchor::equals));
     }
 
     @Test
@@ -129,7 +170,7 @@ class TidyTest {
                 assertThat(text.lines())
                         .as("%s must log through LogEvent", source)
                         .noneMatch(line -> line.matches(".*LOG\\.(info|warn|error)\\(.*"));
-                java.util.regex.Pattern.compile("LOG\\.at\\w+\\(\\),\\s+([\\d_]+)")
+                Pattern.compile("LOG\\.at\\w+\\(\\),\\s+([\\d_]+)")
                         .matcher(text)
                         .results()
                         .forEach(id -> ids.add(id.group(1)));
