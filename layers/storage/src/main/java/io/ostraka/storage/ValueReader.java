@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class ValueReader {
     private static final int POOLED_BUFFERS = 64;
 
+    /** A buffer grows to this size, which holds a GridFS chunk. A larger value is read twice, first for its size. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
     /** Keeps the slots of different threads in different cache lines. */
     private static final int SLOT_SPACING = 16;
 
@@ -32,10 +35,12 @@ final class ValueReader {
             buffer = new byte[MemoryAccount.EXEMPT_BYTES];
         }
         int size = source.applyAsInt(buffer);
-        byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
-        buffers.setRelease(slot, buffer);
-        if (size > buffer.length) {
+        if (size > MemoryAccount.EXEMPT_BYTES) {
             MemoryAccount.current().holdDocument(size);
+        }
+        byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
+        buffers.setRelease(slot, size > buffer.length && size <= BUFFER_BYTES ? new byte[BUFFER_BYTES] : buffer);
+        if (size > buffer.length) {
             value = new byte[size];
             Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");
         }
