@@ -58,6 +58,12 @@ class ApplicationsTest {
     }
 
     @Test
+    void langChainAndLlamaIndexRetrieve() throws Exception {
+        String python = python("retrieval-requirements.txt");
+        assertThat(run(python, "retrieval_scenario.py", uri("retrieval"))).contains("scenario passed");
+    }
+
+    @Test
     void memoryServerStartsOurPrograms(@TempDir Path home) throws Exception {
         assertThat(run("node", "memory-server.cjs", install(home))).contains("scenario passed");
     }
