@@ -97,6 +97,7 @@ final class IndexMaintainer implements AutoCloseable {
     }
 
     private void run() {
+        VectorInstructions.enable();
         try {
             for (CompletableFuture<Void> woken = work.next(); !closed; woken = work.next()) {
                 if (!round()) {

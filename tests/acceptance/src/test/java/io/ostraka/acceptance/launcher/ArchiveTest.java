@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.launcher;
 
+import static io.ostraka.acceptance.support.Awaiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
@@ -73,13 +74,16 @@ class ArchiveTest {
         Path home = Directories.list(parent, ".*").getFirst();
         assertSbomListsEveryJar(home);
         assertThat(home.resolve("licenses/MIT.txt")).content().contains("Permission is hereby granted");
-        assertThat(run(command(home, "mongod", "--version"))).contains("db version");
+        assertThat(run(command(home, "mongod", "--version")))
+                .contains("db version")
+                .doesNotContain("incubator");
         assertThat(run(command(home, "mongos", "--version"))).contains("mongos version");
         assertThat(run(command(home, "ostraka", "lab", TestSize.of(0, 1) == 0 ? "--help" : "--recipe=logs")))
                 .contains("key");
 
+        Path log = parent.resolve("cluster.log");
         try (ChildProcess server = ChildProcess.startCommand(
-                command(home, "ostraka", "cluster", "--port=0", "--shards=1", "--members=3", "--auth"),
+                command(home, "ostraka", "cluster", "--port=0", "--shards=1", "--members=3", "--auth", "--log=" + log),
                 line -> line.contains("mongodb://"))) {
             String uri = server.readyLine().split("\"", 3)[1];
             try (MongoClient client = MongoClients.create(uri + "?compressors=zstd")) {
@@ -88,6 +92,10 @@ class ArchiveTest {
                 notes.insertOne(new Document("body", "running"));
                 assertThat(notes.find(Document.parse("{$text: {$search: 'runs'}}")))
                         .hasSize(1);
+                notes.createSearchIndex(Document.parse("{mappings: {dynamic: true}}"));
+                await(() -> notes.listSearchIndexes().first().getBoolean("queryable"));
+                Document search = Document.parse("{$search: {text: {path: 'body', query: 'running'}}}");
+                assertThat(notes.aggregate(List.of(search))).hasSize(1);
             }
             run(command(
                     home,
@@ -100,6 +108,7 @@ class ArchiveTest {
                     "--encryptionKeyFile=" + Files.writeString(parent.resolve("backup.key"), "A".repeat(43))));
             assertThat(server.stop()).isZero();
         }
+        assertThat(log).content(StandardCharsets.UTF_8).contains("Java vector incubator API enabled");
     }
 
     private static void assertSbomListsEveryJar(Path home) throws Exception {
