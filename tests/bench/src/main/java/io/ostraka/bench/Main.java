@@ -40,6 +40,7 @@ public final class Main {
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
+                   ostraka bench search DIR [OPTION ...]  vector search beside pgvector; DIR keeps the downloads
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer
