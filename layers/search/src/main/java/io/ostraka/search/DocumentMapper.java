@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class DocumentMapper {
     private final Mappings mappings;
+    private final DocumentBudget budget = new DocumentBudget();
     private final List<Field> fields = new ArrayList<>();
     private final Set<String> paths = new HashSet<>();
 
@@ -35,13 +36,26 @@ final class DocumentMapper {
         this.mappings = mappings;
     }
 
+    /** This call, or indexing its result, throws {@link DocumentBudget.ExceededException} for an oversized document. */
     static List<Field> map(Mappings mappings, long number, BytesRef shardKey, RawDocument document) {
+        DocumentMapper mapper = identified(mappings, number, shardKey);
+        mapper.addChildren("", document, false);
+        return mapper.fields;
+    }
+
+    /** Returns the fields by which an oversized document is counted. No search matches them. */
+    static List<Field> oversized(Mappings mappings, long number, BytesRef shardKey) {
+        DocumentMapper mapper = identified(mappings, number, shardKey);
+        mapper.addTerm(IndexFields.OVERSIZED.field(), IndexFields.OVERSIZED.bytes());
+        return mapper.fields;
+    }
+
+    private static DocumentMapper identified(Mappings mappings, long number, BytesRef shardKey) {
         DocumentMapper mapper = new DocumentMapper(mappings);
         mapper.addTerm(IndexFields.NUMBER, IndexFields.number(number).bytes());
         mapper.fields.add(new NumericDocValuesField(IndexFields.NUMBER, number));
         mapper.fields.add(new BinaryDocValuesField(IndexFields.SHARD_KEY, shardKey));
-        mapper.addChildren("", document, false);
-        return mapper.fields;
+        return mapper;
     }
 
     private void addChildren(String prefix, RawDocument document, boolean inArray) {
@@ -53,6 +67,7 @@ final class DocumentMapper {
             }
             boolean first = paths.add(path);
             if (first) {
+                budget.chargeField(path.length());
                 addTerm(IndexFields.PATHS, IndexFields.path(path));
             }
             Mappings.VectorField vector = mappings.vectors().get(path);
@@ -85,11 +100,12 @@ final class DocumentMapper {
         }
         if (value instanceof BsonString string) {
             mappings.text(path)
-                    .ifPresent(text -> fields.add(
+                    .ifPresent(text -> add(
+                            path.length(),
                             new Field(IndexFields.text(mappings, path), string.getValue(), TextField.TYPE_NOT_STORED) {
                                 @Override
                                 public TokenStream tokenStream(Analyzer ofWriter, @Nullable TokenStream reusable) {
-                                    return Analyzers.tokens(text.analyzer(), path, stringValue());
+                                    return budget.charging(Analyzers.tokens(text.analyzer(), path, stringValue()));
                                 }
                             }));
         }
@@ -105,6 +121,11 @@ final class DocumentMapper {
     }
 
     private void addTerm(String field, BytesRef term) {
-        fields.add(new StringField(field, term, Field.Store.NO));
+        add(term.length, new StringField(field, term, Field.Store.NO));
+    }
+
+    private void add(int length, Field field) {
+        budget.chargeField(length);
+        fields.add(field);
     }
 }

@@ -162,7 +162,11 @@ final class IndexFeeder implements Closeable {
     }
 
     private void put(long number, BytesRef shardKey, RawDocument document) throws IOException {
-        writer.updateDocument(IndexFields.number(number), DocumentMapper.map(mappings, number, shardKey, document));
+        try {
+            writer.updateDocument(IndexFields.number(number), DocumentMapper.map(mappings, number, shardKey, document));
+        } catch (DocumentBudget.ExceededException _) {
+            writer.updateDocument(IndexFields.number(number), DocumentMapper.oversized(mappings, number, shardKey));
+        }
     }
 
     /** Flushes, and returns a reader unless {@code previous} is still current. */

@@ -31,6 +31,7 @@ final class IndexFields {
     static final String VALUES = "values";
 
     static final Term MALFORMED = new Term("malformed", "vector");
+    static final Term OVERSIZED = new Term("malformed", "size");
     static final String VECTOR_PREFIX = "vector:";
 
     /** Each field costs memory, and documents can have any number of paths. Paths that share a field share only BM25 lengths. */

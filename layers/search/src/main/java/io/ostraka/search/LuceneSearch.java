@@ -48,7 +48,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
 
     @Override
     public DocumentStream search(ReadableCollection routed, SearchQuery query, RunContext context) {
-        Opened opened = open(routed, query.index(), context.interruption());
+        Opened opened = open(routed, query.index(), false, context.interruption());
         try {
             SearchResults results = new SearchResults(
                     opened.index(),
@@ -87,16 +87,18 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
                                 .allMatch(now.get().owned()::covers));
     }
 
-    private Opened open(ReadableCollection routed, String name, RunContext.Interruption interruption) {
+    private Opened open(
+            ReadableCollection routed, String name, boolean latestOnly, RunContext.Interruption interruption) {
         try {
-            return awaitSnapshot(routed, name, interruption);
+            return awaitSnapshot(routed, name, latestOnly, interruption);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw ErrorCode.INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown");
         }
     }
 
-    private Opened awaitSnapshot(ReadableCollection routed, String name, RunContext.Interruption interruption)
+    private Opened awaitSnapshot(
+            ReadableCollection routed, String name, boolean latestOnly, RunContext.Interruption interruption)
             throws InterruptedException {
         long time = parts.views().time();
         Deadline built = Deadline.in(parts.clock(), Timeouts.SEARCH_BUILD.millis());
@@ -118,7 +120,8 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
                     .filter(each -> each.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> SearchIndexChange.notFound(name, routed.namespace()));
-            Optional<SearchIndex> serving = indexes.serving(routed.ident(), spec);
+            Optional<SearchIndex> serving =
+                    indexes.serving(routed.ident(), spec).filter(index -> !latestOnly || index.spec.equals(spec));
             Optional<SearchSnapshot> snapshot =
                     serving.isEmpty() ? Optional.empty() : serving.get().trySnapshot(time, checkAlive);
             if (snapshot.isPresent()) {
@@ -145,16 +148,19 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
             indexes.wake();
         }
         return index.map(found -> found.status(collection, queryable))
-                .orElseGet(() -> new SearchIndexStatus(SearchIndexStatus.Phase.PENDING, queryable, 0, 0, 0, 0, 0, ""));
+                .orElseGet(
+                        () -> new SearchIndexStatus(SearchIndexStatus.Phase.PENDING, queryable, 0, 0, 0, 0, 0, 0, ""));
     }
 
     @Override
     public void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption) {
         for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
+            // A shard that had no chunks can have missed an update, and must not answer with the earlier definition.
             if (indexes.serving(collection.ident(), spec)
-                    .filter(index -> index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS)
+                    .filter(index ->
+                            index.spec.equals(spec) && index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS)
                     .isEmpty()) {
-                open(collection, spec.name(), interruption).snapshot().close();
+                open(collection, spec.name(), true, interruption).snapshot().close();
             }
         }
     }

@@ -96,6 +96,7 @@ record QueryTranslator(String index, Mappings mappings, IndexReader reader) {
                 && compound.filter().isEmpty()
                 && compound.should().isEmpty()) {
             query.add(MatchAllDocsQuery.INSTANCE, BooleanClause.Occur.FILTER);
+            query.add(new TermQuery(IndexFields.OVERSIZED), BooleanClause.Occur.MUST_NOT);
         }
         return query.build();
     }

@@ -316,7 +316,7 @@ final class SearchIndex {
                 ? Phase.FAILED
                 : now == null ? Phase.PENDING : isReady() ? Phase.READY : Phase.BUILDING;
         if (now == null) {
-            return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, message);
+            return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, 0, message);
         }
         try (View view = parts.views().open()) {
             IndexReader owned = orphans.hide(now.reader(), collection, view);
@@ -337,6 +337,7 @@ final class SearchIndex {
                     percent,
                     owned.numDocs(),
                     new IndexSearcher(owned).count(new TermQuery(IndexFields.MALFORMED)),
+                    new IndexSearcher(owned).count(new TermQuery(IndexFields.OVERSIZED)),
                     pendingChanges(),
                     bytes,
                     message);

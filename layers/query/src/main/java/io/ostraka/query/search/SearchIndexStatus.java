@@ -30,6 +30,7 @@ public record SearchIndexStatus(
         long progressPercent,
         long documents,
         long malformedVectors,
+        long oversizedDocuments,
         long pendingChanges,
         long sizeBytes,
         String message) {
@@ -81,6 +82,7 @@ public record SearchIndexStatus(
                 Math.min(progressPercent, other.progressPercent),
                 documents + other.documents,
                 malformedVectors + other.malformedVectors,
+                oversizedDocuments + other.oversizedDocuments,
                 pendingChanges + other.pendingChanges,
                 sizeBytes + other.sizeBytes,
                 message.isEmpty() ? other.message : message);
@@ -92,6 +94,7 @@ public record SearchIndexStatus(
                 .append("progressPercent", new BsonInt64(progressPercent))
                 .append("numDocs", new BsonInt64(documents))
                 .append("numMalformedVectors", new BsonInt64(malformedVectors))
+                .append("numOversizedDocs", new BsonInt64(oversizedDocuments))
                 .append("pendingChanges", new BsonInt64(pendingChanges))
                 .append("sizeBytes", new BsonInt64(sizeBytes));
         return message.isEmpty() ? listed : listed.append("message", new BsonString(message));
@@ -104,6 +107,7 @@ public record SearchIndexStatus(
                 listed.getInt64("progressPercent").getValue(),
                 listed.getInt64("numDocs").getValue(),
                 listed.getInt64("numMalformedVectors").getValue(),
+                listed.getInt64("numOversizedDocs").getValue(),
                 listed.getInt64("pendingChanges").getValue(),
                 listed.getInt64("sizeBytes").getValue(),
                 listed.getString("message", new BsonString("")).getValue());

@@ -17,12 +17,18 @@ final class TextSearchParser {
     private static final List<String> OPERATORS =
             List.of("compound", "equals", "exists", "in", "phrase", "range", "text");
 
+    /** Keeps scores finite. */
+    private static final double MAX_BOOST = 1e30;
+
     private TextSearchParser() {}
 
     static SearchQuery parse(SearchOptions stage) {
         stage.requireOff("returnStoredSource");
         stage.requireOff("scoreDetails");
         SearchOperator operator = operator(stage, "index", "returnStoredSource", "scoreDetails");
+        if (boost(operator) > MAX_BOOST) {
+            throw stage.invalid("score", "values must not multiply to more than " + MAX_BOOST);
+        }
         BsonArray conditions = new BsonArray(operator.impliedConditions()
                 .filter(condition -> !condition.getFirstKey().startsWith("$"))
                 .toList());
@@ -30,6 +36,19 @@ final class TextSearchParser {
                 stage.has("index") ? stage.string("index") : "default",
                 operator,
                 conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
+    }
+
+    /** Returns the largest product of nested score values. */
+    private static double boost(SearchOperator operator) {
+        return switch (operator) {
+            case SearchOperator.Scored scored -> Math.max(1, scored.value()) * boost(scored.operator());
+            case SearchOperator.Compound all ->
+                Stream.of(all.must(), all.filter(), all.should(), all.mustNot())
+                        .flatMap(List::stream)
+                        .mapToDouble(TextSearchParser::boost)
+                        .reduce(1, Math::max);
+            default -> 1;
+        };
     }
 
     private static SearchOperator operator(SearchOptions parent, String... otherFields) {

@@ -57,6 +57,29 @@ class SearchMovementTest {
     }
 
     @Test
+    @Tag("long")
+    void aRecipientDoesNotServeADefinitionThatWasReplacedWhileItHadNoChunks() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{balancerStop: 1}");
+            admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+            Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
+            corpus.insert(100);
+            corpus.createIndexes();
+            String move = "{moveRange: 'd.c', min: {_id: 20}, max: {_id: MaxKey}, waitForDelete: true, toShard: ";
+            corpus.collection.updateSearchIndex("default", Document.parse("{mappings: {dynamic: false}}"));
+            admin.run(move + "'shard1'}");
+            admin.run(move + "'shard0'}");
+            corpus.collection.updateSearchIndex("default", Document.parse("{mappings: {dynamic: true}}"));
+            Corpus.awaitReady(corpus.collection);
+            admin.run(move + "'shard1'}");
+            corpus.writeAndCheck();
+        }
+    }
+
+    @Test
     void aDamagedIndexIsRebuiltAndADroppedOneIsDeleted() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(
                         ClusterSettings.DEFAULT.withShards(1).withFolder(directory));
@@ -94,7 +117,7 @@ class SearchMovementTest {
                         ClusterSettings.DEFAULT.withShards(1).withMembers(3));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
-            corpus.insert(500);
+            corpus.insert(20_000);
             corpus.createIndexes();
             for (int round = 0; round < 3; round++) {
                 cluster.faults().stop(cluster.faults().primary("shard0"));

@@ -13,6 +13,7 @@ import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -163,12 +164,33 @@ class SearchTest {
     }
 
     @Test
+    void anOversizedDocumentIsLeftOutAndCounted() {
+        MongoCollection<Document> collection = database.getCollection("large");
+        String path = "p".repeat(10_000);
+        List<Integer> numbers = IntStream.range(0, 100_000).boxed().toList();
+        collection.insertMany(List.of(
+                new Document("_id", 1).append(path, numbers),
+                new Document("_id", 2).append(path, numbers.toString()),
+                new Document("_id", 3).append(path, "again ".repeat(6_000))));
+        collection.createSearchIndex(Document.parse("{mappings: {dynamic: true}}"));
+        Corpus.awaitReady(collection);
+        String all = "{$search: {compound: {mustNot: [{exists: {path: 'absent'}}]}}}, {$project: {_id: 1}}";
+        assertThat(collection.listSearchIndexes().first()).containsEntry("numOversizedDocs", 2L);
+        assertThat(run("large", all)).isEqualTo(parse("{_id: 3}"));
+
+        collection.replaceOne(new Document("_id", 2), new Document());
+        assertThat(run("large", all)).hasSize(2);
+    }
+
+    @Test
     void errorsNameWhatIsWrong() {
         Map.of(
                         "{$search: {text: {path: 'title', query: 'a', synonyms: 's'}}}",
                         "'synonyms'",
                         "{$search: {autocomplete: {}}}",
                         "'autocomplete'",
+                        "{$search: {exists: {path: 'n', score: {boost: {value: 1e38}}}}}",
+                        "must not multiply",
                         "{$search: {index: 'none', exists: {path: 'n'}}}",
                         "'none' does not exist",
                         "{" + NEAR + "limit: 1, exact: true, filter: {title: 'a'}}}",

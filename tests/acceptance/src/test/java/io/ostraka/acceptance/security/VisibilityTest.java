@@ -183,6 +183,31 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    void aSearchNeedsItsPrivilegesAndCannotWidenAView(Server server) {
+        String create = "{createSearchIndexes: 'rows', indexes: [{definition: {mappings: {dynamic: true}}}]}";
+        String search = "{$search: {text: {path: 'pin', query: 'secret'}}}";
+        String fusion = "{$rankFusion: {input: {pipelines: {a: [{$sort: {_id: 1}}], b: [STAGE, {$sort: {_id: 1}}]}}}}";
+        run(server.root, create);
+        for (String command : List.of(
+                create.replace("rows", "open"),
+                aggregate("open", "{$listSearchIndexes: {}}", ""),
+                aggregate("rows", search, ""),
+                aggregate("open", "{$unionWith: {coll: 'rows', pipeline: [" + search + "]}}", ""))) {
+            assertThat(code(server.tenant, command)).as(command).isEqualTo(13);
+        }
+        for (String stage :
+                List.of(search, fusion.replace("STAGE", search), fusion.replace("STAGE", "{$unionWith: 'rows'}"))) {
+            assertThat(code(server.tenant, aggregate("masked", stage, "")))
+                    .as(stage)
+                    .isNotZero();
+        }
+        assertThat(rows(server.tenant, aggregate("acme", fusion.replace("STAGE", "{$limit: 9}"), "")))
+                .hasSize(1);
+        run(server.root, "{dropSearchIndex: 'rows', name: 'default'}");
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
     void aCollationCannotWidenAView(Server server) {
         for (String view : List.of("acme", "byRole")) {
             for (String template : List.of(

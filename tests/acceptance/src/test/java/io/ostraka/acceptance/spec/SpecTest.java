@@ -59,7 +59,7 @@ class SpecTest {
             "serverStatus",
             "update");
 
-    /** Stages about processes and clusters, which pages of data cannot show. */
+    /** Stages about processes and clusters, which spec files cannot show, and those of {@code SearchTest}. */
     private static final Set<String> STAGES_ELSEWHERE = Set.of(
             "$listSampledQueries",
             "$changeStream",
@@ -68,6 +68,10 @@ class SpecTest {
             "$indexStats",
             "$listClusterCatalog",
             "$listLocalSessions",
+            "$listSearchIndexes",
+            "$rankFusion",
+            "$search",
+            "$vectorSearch",
             "$listSessions",
             "$shardedDataDistribution");
 

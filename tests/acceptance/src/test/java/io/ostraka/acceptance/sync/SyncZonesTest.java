@@ -23,6 +23,7 @@ class SyncZonesTest {
             source.run("""
             {createIndexes: 'users', indexes: [{key: {e: 1, k: 1}, name: 'e', unique: true, global: {zone: 'EU'}},
               {key: {n: 1, e: 1}, name: 'n', global: {zone: 'EU'}}]}""");
+            source.run("{createSearchIndexes: 'users', indexes: [{definition: {mappings: {dynamic: true}}}]}");
             String plan = Files.writeString(
                             directory.resolve("plan.json"),
                             "{collections: [{namespace: 'shop.users', shard: true, key: {n: 1}, globalUniqueIndexes: true, unconfirmed: true}]}")
@@ -32,6 +33,7 @@ class SyncZonesTest {
                             .exitsWith(1))
                     .contains("shop.users uses the zone 'EU'", "The plan replaces the zone ranges of shop.users")
                     .contains("warning: The plan for shop.users was chosen from the log or profile of a shard")
+                    .contains("warning: The search index default of shop.users is not copied")
                     .doesNotContain("Ostraka rejects");
 
             target.admin("{addShardToZone: 'shard1', zone: 'EU'}");

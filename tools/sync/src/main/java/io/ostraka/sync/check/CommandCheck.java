@@ -191,7 +191,12 @@ public final class CommandCheck {
                     .map(error -> text(error, "errmsg"))
                     .findFirst();
         } catch (MongoCommandException e) {
-            return e.getCode() == Failures.DUPLICATE_KEY ? Optional.empty() : Optional.of(Failures.describe(e));
+            // The trial has no search indexes.
+            return e.getCode() == Failures.DUPLICATE_KEY
+                            || (e.getErrorCodeName().equals("IndexNotFound")
+                                    && e.getErrorMessage().contains("Search index"))
+                    ? Optional.empty()
+                    : Optional.of(Failures.describe(e));
         }
     }
 }

@@ -4,11 +4,13 @@ import static io.ostraka.sync.client.Bsons.flag;
 import static io.ostraka.sync.client.Bsons.strings;
 import static io.ostraka.sync.client.Bsons.text;
 
+import com.mongodb.MongoCommandException;
 import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Placement;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
@@ -122,9 +124,28 @@ public record Preflight(Sides sides, Findings findings) {
                 .isPresent();
     }
 
+    private void checkSearchIndexes(String namespace) {
+        try {
+            sides.source()
+                    .collection(namespace)
+                    .listSearchIndexes(BsonDocument.class)
+                    .forEach(index -> findings.warning("The search index " + text(index, "name") + " of " + namespace
+                            + " is not copied. Create it on the target after the cutover."));
+        } catch (MongoCommandException e) {
+            // A server without search rejects the stage, with a code that depends on its version.
+            if (e.getCode() == Failures.UNAUTHORIZED) {
+                findings.warning("The search indexes of " + namespace
+                        + " cannot be listed. If it has any, they are not copied.");
+            }
+        }
+    }
+
     private void checkCollection(Definition wanted) {
         String namespace = wanted.namespace();
         Placement placement = wanted.placement();
+        if (!wanted.isView() && !wanted.isTimeSeries()) {
+            checkSearchIndexes(namespace);
+        }
         if (wanted.isCopiedAtCutover()) {
             findings.warning(namespace + " (" + Output.megabytes(sides.source().dataBytes(namespace))
                     + ") has no change stream in MongoDB. It is copied at cutover, while writes are blocked.");
