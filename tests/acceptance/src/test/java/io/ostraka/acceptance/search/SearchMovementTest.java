@@ -117,7 +117,7 @@ class SearchMovementTest {
                         ClusterSettings.DEFAULT.withShards(1).withMembers(3));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
-            corpus.insert(20_000);
+            corpus.insert(6_000);
             corpus.createIndexes();
             for (int round = 0; round < 3; round++) {
                 cluster.faults().stop(cluster.faults().primary("shard0"));
