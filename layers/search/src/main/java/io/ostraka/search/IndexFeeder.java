@@ -43,6 +43,11 @@ final class IndexFeeder implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(IndexFeeder.class);
     private static final int STEP_BYTES = 16 << 20;
 
+    /** The JVM indexes one larger document at a time, since each can take its whole {@link DocumentBudget}. */
+    private static final int LARGE_DOCUMENT_BYTES = 256 << 10;
+
+    private static final Object LARGE_DOCUMENTS = new Object();
+
     private final Mappings mappings;
     private final Directory directory;
     private final IndexWriter writer;
@@ -162,6 +167,16 @@ final class IndexFeeder implements Closeable {
     }
 
     private void put(long number, BytesRef shardKey, RawDocument document) throws IOException {
+        if (document.size() <= LARGE_DOCUMENT_BYTES) {
+            write(number, shardKey, document);
+            return;
+        }
+        synchronized (LARGE_DOCUMENTS) {
+            write(number, shardKey, document);
+        }
+    }
+
+    private void write(long number, BytesRef shardKey, RawDocument document) throws IOException {
         try {
             writer.updateDocument(IndexFields.number(number), DocumentMapper.map(mappings, number, shardKey, document));
         } catch (DocumentBudget.ExceededException _) {

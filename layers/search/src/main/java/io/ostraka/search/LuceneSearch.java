@@ -156,11 +156,17 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     public void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption) {
         for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
             // A shard that had no chunks can have missed an update, and must not answer with the earlier definition.
+            boolean needsLatest = collection
+                    .ownership()
+                    .filter(ranges -> !ranges.owned().isEmpty())
+                    .isEmpty();
             if (indexes.serving(collection.ident(), spec)
-                    .filter(index ->
-                            index.spec.equals(spec) && index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS)
+                    .filter(index -> (!needsLatest || index.spec.equals(spec))
+                            && index.pendingChanges() < SearchMergePolicy.FLUSH_DOCUMENTS)
                     .isEmpty()) {
-                open(collection, spec.name(), true, interruption).snapshot().close();
+                open(collection, spec.name(), needsLatest, interruption)
+                        .snapshot()
+                        .close();
             }
         }
     }

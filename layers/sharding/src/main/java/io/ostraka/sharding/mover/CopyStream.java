@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -183,6 +184,11 @@ public abstract class CopyStream {
         } finally {
             flush();
         }
+    }
+
+    /** Waits for the search indexes of the target, until this stream is stopped. */
+    protected final void awaitSearchIndexes(Namespace target) {
+        parts.awaitSearchIndexes(target, fetching);
     }
 
     private CloneBatch fetch(CopyPosition from) {

@@ -322,7 +322,7 @@ final class MigrationRecipient extends CopyStream {
 
     @Override
     protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
-        parts.awaitSearchIndexes(namespace());
+        awaitSearchIndexes(namespace());
         long now = parts.clock().nanos();
         List<List<RawDocument>> pieces =
                 buffer.split(batch.documents(), parts.writes().proposer().bulkFactor());

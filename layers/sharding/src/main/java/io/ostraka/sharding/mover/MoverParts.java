@@ -57,11 +57,11 @@ public record MoverParts(
     }
 
     /** Keeps a clone from outrunning the search indexes of its target, which must answer as soon as it commits. */
-    public void awaitSearchIndexes(Namespace target) {
+    void awaitSearchIndexes(Namespace target, Operation job) {
         views().catalog()
                 .find(target)
                 .filter(CollectionEntry::hasSearchIndexes)
-                .ifPresent(collection -> views().search().awaitIndexed(collection, batchWrite()::checkAlive));
+                .ifPresent(collection -> views().search().awaitIndexed(collection, job::checkAlive));
     }
 
     /** Runs a command on the other side. */

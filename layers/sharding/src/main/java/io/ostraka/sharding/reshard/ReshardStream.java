@@ -155,7 +155,7 @@ final class ReshardStream extends CopyStream {
 
     @Override
     protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) {
-        parts.awaitSearchIndexes(plan.hidden());
+        awaitSearchIndexes(plan.hidden());
         counts.cloned(writer.insertCloned(batch.documents(), stored(next), writing()), batch.bytes());
         position = next;
     }

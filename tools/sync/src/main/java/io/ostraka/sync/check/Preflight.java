@@ -10,7 +10,6 @@ import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Placement;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Endpoint;
-import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
@@ -23,6 +22,8 @@ import org.jspecify.annotations.NullMarked;
 /** The checks that only read both sides. Every new sync runs them. */
 @NullMarked
 public record Preflight(Sides sides, Findings findings) {
+    /** The errors of a server without search, which depend on its version. */
+    private static final Set<Integer> NO_SEARCH_CODES = Set.of(59, 115, 31082, 40324, 6047401);
 
     /** Returns the definitions that the target would get. */
     public Map<String, Definition> run(Scope scope, boolean allowWritable) {
@@ -132,8 +133,7 @@ public record Preflight(Sides sides, Findings findings) {
                     .forEach(index -> findings.warning("The search index " + text(index, "name") + " of " + namespace
                             + " is not copied. Create it on the target after the cutover."));
         } catch (MongoCommandException e) {
-            // A server without search rejects the stage, with a code that depends on its version.
-            if (e.getCode() == Failures.UNAUTHORIZED) {
+            if (!NO_SEARCH_CODES.contains(e.getCode())) {
                 findings.warning("The search indexes of " + namespace
                         + " cannot be listed. If it has any, they are not copied.");
             }
