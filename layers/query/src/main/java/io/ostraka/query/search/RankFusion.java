@@ -119,9 +119,8 @@ public final class RankFusion {
     }
 
     private static RawDocument unwrap(RawDocument wrapped) {
-        if (wrapped.find("document") instanceof RawCursor document
-                && document.isDocument()
-                && wrapped.get("score") instanceof BsonDouble score) {
+        RawCursor document = wrapped.find("document");
+        if (document != null && document.isDocument() && wrapped.get("score") instanceof BsonDouble score) {
             return Metadata.SCORE.with(document.document(), score.getValue());
         }
         throw ErrorCode.BAD_VALUE.because("%s is internal to $rankFusion", STEP);
