@@ -17,7 +17,6 @@ public enum BlockCompressor {
     ZSTD(CompressionType.ZSTD_COMPRESSION, CompressionType.ZSTD_COMPRESSION);
 
     private static final int DICTIONARY_BYTES = 16 << 10;
-    private static final int TRAINING_BYTES = 512 << 10;
 
     /** The samples come from this much of a file's beginning, which waits in memory meanwhile. */
     private static final int SAMPLED_BYTES = 8 << 20;
@@ -50,12 +49,14 @@ public enum BlockCompressor {
         };
     }
 
-    /** Returns {@code bottommost_compression_opts}.  */
+    /**
+     * Returns {@code bottommost_compression_opts}. The dictionary consists of samples, because RocksDB's Java build would
+     * decode the entropy tables of a trained one again for every block.
+     */
     String lastLevelOptions(Family family) {
         boolean zstd = lastLevel(family) == CompressionType.ZSTD_COMPRESSION;
         boolean dictionary = zstd && family == Family.RECORDS;
         return "{enabled=" + zstd + ";level=1;max_dict_bytes=" + (dictionary ? DICTIONARY_BYTES : 0)
-                + ";zstd_max_train_bytes=" + (dictionary ? TRAINING_BYTES : 0)
                 + ";max_dict_buffer_bytes=" + SAMPLED_BYTES + "}";
     }
 }

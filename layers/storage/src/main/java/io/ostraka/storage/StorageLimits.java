@@ -74,7 +74,7 @@ public record StorageLimits(
     public long option(RocksOption option) {
         long standard = switch (option) {
             case BLOCK_CACHE -> readCacheBytes() / 2;
-            case BLOCK_SIZE -> 8 << 10;
+            case BLOCK_SIZE -> 16 << 10;
             case BYTES_PER_SYNC -> 1 << 20;
             case COMPACTION_READAHEAD_SIZE -> 2 << 20;
             case DB_WRITE_BUFFER_SIZE -> writeBufferBytes;

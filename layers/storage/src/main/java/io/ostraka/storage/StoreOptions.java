@@ -75,7 +75,12 @@ final class StoreOptions {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
-                .setBlockSize(family == Family.OPLOG ? 32 << 10 : limits.option(RocksOption.BLOCK_SIZE));
+                .setBlockSize(
+                        switch (family) {
+                            case RECORDS -> limits.option(RocksOption.BLOCK_SIZE);
+                            case INDEX, META, UNDO -> limits.option(RocksOption.BLOCK_SIZE) / 2;
+                            case OPLOG -> 32 << 10;
+                        });
         // The oplog and the undo records are read by range.
         if (family != Family.OPLOG && family != Family.UNDO) {
             table.setFilterPolicy(resources.filter()).setWholeKeyFiltering(family != Family.INDEX);

@@ -18,7 +18,7 @@ final class Walk implements AutoCloseable {
     /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
     static final int BOUND_BYTES = 512;
 
-    private static final int READAHEAD_BYTES = 64 << 10;
+    private static final int READAHEAD_BYTES = 256 << 10;
 
     /** Where the upper bound lies, if it can change. */
     private final Optional<ByteBuffer> bound;
