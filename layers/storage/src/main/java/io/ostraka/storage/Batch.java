@@ -31,7 +31,7 @@ public final class Batch implements AutoCloseable {
     enum Kind {
         PUT,
         DELETE,
-        /** A known key under a range tombstone. The first of a run has the tombstone's end as its value. */
+        /** A known key under a range tombstone, or in a dropped block. The first of a run has the tombstone's end as its value. */
         DELETE_IN_RUN,
         DELETE_RANGE
     }
@@ -128,6 +128,26 @@ public final class Batch implements AutoCloseable {
             put(family, key, SealedIdents.deletionMarker());
         } else {
             delete(family, key);
+        }
+    }
+
+    /**
+     * Replaces this batch's deletion markers between two keys, inclusive, whose block it drops. They need tombstones only if
+     * the range has loose rows.
+     */
+    void removeMarkers(Family family, byte[] from, byte[] to, boolean hasStoredRows) {
+        List<Write> all = writes(family);
+        boolean hasRows = hasStoredRows;
+        for (int i = 0; i < all.size(); i++) {
+            Write write = all.get(i);
+            if (Arrays.compareUnsigned(write.key(), from) < 0 || Arrays.compareUnsigned(write.key(), to) > 0) {
+                continue;
+            }
+            if (SealedIdents.isDeletionMarker(write.value())) {
+                all.set(i, new Write(hasRows ? Kind.DELETE : Kind.DELETE_IN_RUN, write.key(), NOTHING, 0, 0));
+            } else {
+                hasRows = true;
+            }
         }
     }
 

@@ -35,6 +35,7 @@ public final class ReadView implements AutoCloseable {
     private final Map<SnapshotRows, Optional<IdleWalks.Place>> open = new ConcurrentHashMap<>();
 
     private final StoreHandles handles;
+    private final SealedReader sealed = new SealedReader(this);
     private volatile boolean closed;
 
     ReadView(Engine engine, StoreHandles handles) {
@@ -152,16 +153,17 @@ public final class ReadView implements AutoCloseable {
 
     /** The value in the database, whatever is laid over it, or null. */
     public byte[] stored(Family family, byte[] key) {
-        byte[] loose = values().read(buffer -> base.read(family, key, buffer));
-        if (!sealedIdents().covers(family, key)) {
-            return loose;
-        }
-        if (loose != null) {
-            return SealedIdents.isDeletionMarker(loose) ? null : loose;
-        }
-        try (StoredBlocks blocks = new StoredBlocks(this, Keys.getInt(key, 0), true)) {
-            return blocks.get(key);
-        }
+        return sealedIdents().covers(family, key) ? readSealed(family, key) : physical(family, key);
+    }
+
+    private byte[] readSealed(Family family, byte[] key) {
+        base.check();
+        return base.sealed.get(family, key);
+    }
+
+    /** Returns a value as RocksDB holds it, or null. */
+    byte[] physical(Family family, byte[] key) {
+        return values().read(buffer -> base.read(family, key, buffer));
     }
 
     StorageFailure scanFailed(RocksDBException cause) {

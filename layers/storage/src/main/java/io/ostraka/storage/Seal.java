@@ -1,12 +1,17 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.column.Block;
+import io.ostraka.storage.column.RecordBlock;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,6 +27,26 @@ public record Seal(IndexStore store, List<Segment> segments) {
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Segment(byte[] from, byte[] to, List<byte[]> removed, List<Block> added) {}
+
+    /**
+     * Plans the removal of the blocks that hold only the given records. It must follow their deletions in one proposal, and
+     * no other seal of the collection may be applied meanwhile.
+     */
+    public static Seal dropping(ReadView view, int ident, SortedSet<RecordId> deleted) {
+        RecordStore records = new RecordStore(ident);
+        List<Segment> segments = new ArrayList<>();
+        try (StoredBlocks blocks = new StoredBlocks(view, ident, true)) {
+            for (RecordId id : deleted) {
+                byte[] key = records.key(id);
+                if (blocks.ceiling(key) instanceof RecordBlock block
+                        && Arrays.equals(block.firstKey(), key)
+                        && IntStream.range(0, block.rows()).mapToObj(block::id).allMatch(deleted::contains)) {
+                    segments.add(new Segment(key, block.lastKey(), List.of(block.lastKey()), List.of()));
+                }
+            }
+        }
+        return new Seal(new IndexStore(ident, Family.RECORDS), segments);
+    }
 
     /** Returns about the size in the log. */
     public int bytes() {
@@ -66,9 +91,11 @@ public record Seal(IndexStore store, List<Segment> segments) {
         byte[] end = Arrays.copyOf(segment.to(), segment.to().length + 1);
         long bytes = 0;
         int next = 0;
-        for (boolean found = loose.seekRange(segment.from(), end, false);
-                found && Keys.precedes(loose.key(), end, false);
-                found = loose.next()) {
+        boolean found = loose.seekRange(segment.from(), end, false);
+        if (blocks.isEmpty() && !segment.removed().isEmpty()) {
+            batch.removeMarkers(store.family(), segment.from(), segment.to(), found);
+        }
+        for (; found && Keys.precedes(loose.key(), end, false); found = loose.next()) {
             byte[] key = loose.key();
             while (!blocks.isEmpty() && Keys.precedes(blocks.getFirst().lastKey(), key, false)) {
                 blocks.removeFirst();

@@ -119,16 +119,6 @@ final class StoredBlocks implements AutoCloseable {
         }
     }
 
-    /** Returns the sealed value of a key, or null. */
-    byte @Nullable [] get(byte[] key) {
-        Block block = ceiling(key);
-        if (block == null) {
-            return null;
-        }
-        int row = block.rank(key, false);
-        return Arrays.equals(block.key(row), key) ? block.value(row) : null;
-    }
-
     @Override
     public void close() {
         rows.close();

@@ -16,8 +16,11 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,10 +120,66 @@ class SealTest {
         }
         commit((batch, view) -> model.keySet().forEach(key -> batch.delete(view, family, key)));
         sealAll();
+        assertNothingStored();
+    }
+
+    private void assertNothingStored() {
         try (ReadView view = engine.read();
-                Rows loose = view.physicalRows(family, 7);
+                Rows loose = view.physicalRows(store.family(), 7);
                 Rows blocks = view.physicalRows(Family.INDEX, 7)) {
             assertThat(loose.first() || blocks.first()).as("anything is left").isFalse();
+        }
+    }
+
+    @Test
+    void aDeletionDropsWholeBlocksWithoutMarkers() {
+        prepare(Family.RECORDS);
+        sealAll();
+        commit((batch, view) -> {
+            SortedSet<RecordId> all = ids(_ -> true);
+            delete(batch, view, all);
+            Seal.dropping(view, 7, all).apply(batch, view);
+        });
+        assertNothingStored();
+    }
+
+    @Test
+    void writesInTheBatchThatDropsABlockSurvive() {
+        prepare(Family.RECORDS);
+        int dropped = 0;
+        for (int round = 0; round < 20; round++) {
+            sealAll();
+            byte[] spared = anyKey();
+            Seal drop;
+            SortedSet<RecordId> deleted = ids(key -> !Arrays.equals(key, spared));
+            try (ReadView view = engine.read()) {
+                drop = Seal.dropping(view, 7, deleted);
+            }
+            dropped += drop.segments().size();
+            commit((batch, view) -> write(batch, view, random.nextInt(2) * 30));
+            commit((batch, view) -> {
+                write(batch, view, 30);
+                delete(batch, view, deleted);
+                drop.apply(batch, view);
+                write(batch, view, 100);
+            });
+            compareWithModel();
+        }
+        assertThat(dropped).isGreaterThan(20);
+    }
+
+    private SortedSet<RecordId> ids(Predicate<byte[]> selected) {
+        return new TreeSet<>(model.keySet().stream()
+                .filter(selected)
+                .map(RecordStore::recordId)
+                .toList());
+    }
+
+    private void delete(Batch batch, ReadView view, SortedSet<RecordId> ids) {
+        for (RecordId id : ids) {
+            byte[] key = new RecordStore(7).key(id);
+            model.remove(key);
+            batch.delete(view, Family.RECORDS, key);
         }
     }
 
@@ -128,6 +187,9 @@ class SealTest {
         try (ReadView view = engine.read();
                 Rows rows = store.rows(view);
                 Rows ranges = store.ranges(view)) {
+            keys.stream()
+                    .sorted(Arrays::compareUnsigned)
+                    .forEach(key -> assertThat(view.get(store.family(), key)).isEqualTo(model.get(key)));
             assertThat(rows.first()).isTrue();
             assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(model.size() - 1);
             byte[] at = null;

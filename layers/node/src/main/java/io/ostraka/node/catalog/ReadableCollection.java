@@ -10,7 +10,6 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.search.SearchIndexSpec;
-import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.IndexStore;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -112,8 +111,7 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
     }
 
     default boolean isInternal(IndexDefinition index) {
-        return (isTimeSeries() && (index.isId() || index.name().equals(TimeSeries.EXPIRY_INDEX)))
-                || index.method() instanceof AccessMethod.Placement;
+        return (isTimeSeries() && index.isId()) || index.method() instanceof AccessMethod.Placement;
     }
 
     default IndexEntry idIndex() {

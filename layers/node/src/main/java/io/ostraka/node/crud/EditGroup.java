@@ -9,6 +9,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.Selection;
@@ -32,8 +33,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -164,6 +168,11 @@ final class EditGroup implements WaitingEdits.Candidate {
                 processed.forEach(seen::remove);
             }
             ChangeList changes = changes();
+            if (many && collection.isInSeriesOrder() && edited.stream().allMatch(each -> each.after.isEmpty())) {
+                SortedSet<RecordId> deleted =
+                        edited.stream().map(Edited::id).collect(Collectors.toCollection(TreeSet::new));
+                SeriesSealer.dropEmptiedBlocks(collection, deleted, changes, present, locks, operation);
+            }
             present.close();
             recorded.session().addTo(changes, collection.uuid(), locks);
             proposed = true;

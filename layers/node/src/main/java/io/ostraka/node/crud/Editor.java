@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -257,6 +258,29 @@ public final class Editor {
             return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);
         }
         awaitPrepared(namespace, selection, operation);
+        return excludingMigrations(
+                namespace, operation, (view, collection) -> all(view, collection, selection, edit, within, operation));
+    }
+
+    /** Deletes the given records of a collection that still match and that this shard owns. Returns their number. */
+    public long deleteFound(
+            CollectionEntry scanned, Selection selection, Map<RecordId, RawDocument> found, Operation operation) {
+        startStatement(scanned.namespace(), operation);
+        EditOutcome outcome = excludingMigrations(scanned.namespace(), operation, (_, current) -> {
+            Map<RecordId, RawDocument> group = new TreeMap<>(found);
+            group.values().removeIf(document -> !View.owns(current, document));
+            long deleted = 0;
+            while (!group.isEmpty()) {
+                deleted += unblocked(scanned, selection, Edit.DELETE, group, operation)
+                        .modified();
+            }
+            return new EditOutcome(deleted, deleted, Optional.empty(), Optional.empty(), Optional.empty());
+        });
+        return outcome.modified();
+    }
+
+    private EditOutcome excludingMigrations(
+            Namespace namespace, Operation operation, BiFunction<View, CollectionEntry, EditOutcome> edits) {
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();
@@ -276,7 +300,7 @@ public final class Editor {
                     if (collection.isPresent()
                             && collection.get().ident() == known.get().ident()
                             && !isBlocked(collection.get())) {
-                        return all(view, collection.get(), selection, edit, within, operation);
+                        return edits.apply(view, collection.get());
                     }
                 }
             }

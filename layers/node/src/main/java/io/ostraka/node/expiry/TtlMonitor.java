@@ -19,7 +19,9 @@ import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,18 +42,17 @@ public final class TtlMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
 
     private static final int TURN_DOCUMENTS = 10_000;
-    private static final int SERIES_TURN_FACTOR = 20;
+
     private static final long TURN_BYTES = 16 << 20;
     private static final long TURN_ID_BYTES = 256 << 10;
     private static final Duration BLOCKED_DELAY = Duration.ofMillis(100);
 
-    /** The documents that a turn deleted, and the most that it could have. */
-    private record Turn(long deleted, long limit) {
-        static final Turn NONE = new Turn(0, 1);
+    private record Turn(long deleted, boolean leftBacklog) {
+        static final Turn NONE = new Turn(0, false);
 
         /** A full turn can miss its limit, because clients change some of its documents first. */
-        boolean leftBacklog() {
-            return deleted > limit / 2;
+        Turn(long deleted, long limit) {
+            this(deleted, deleted > limit / 2);
         }
     }
 
@@ -60,6 +61,9 @@ public final class TtlMonitor implements Runnable {
     private final Supplier<RunContext> contexts;
     private final TtlSchedule schedule;
     private final Operation operation;
+
+    /** The unfinished passes over time series, by the ident of their rule. */
+    private final Map<Integer, SeriesExpiry> seriesPasses = new HashMap<>();
 
     /** Creates the task; {@code operation} is killed at step-down. */
     public TtlMonitor(
@@ -125,6 +129,7 @@ public final class TtlMonitor implements Runnable {
     /** Gives each pending rule one turn, removes those that have finished, and returns the number of deletions. */
     public long round(Set<Integer> pending) {
         long deleted = 0;
+        seriesPasses.keySet().retainAll(pending);
         for (int ident : List.copyOf(pending)) {
             operation.checkAlive();
             Optional<TtlRule> rule = TtlRule.find(parts.views().catalog(), ident);
@@ -132,32 +137,39 @@ public final class TtlMonitor implements Runnable {
                 continue;
             }
             long began = parts.clock().nanos();
-            Turn turn = rule.map(this::takeTurn).orElse(Turn.NONE);
+            Turn turn = rule.map(found -> takeTurn(ident, found)).orElse(Turn.NONE);
             deleted += turn.deleted();
             schedule.countDeleted(turn.deleted());
             if (!turn.leftBacklog()) {
                 pending.remove(ident);
+                seriesPasses.remove(ident);
             }
-            if (turn.deleted() > 0) {
+            if (turn.deleted() > 0 || turn.leftBacklog()) {
                 parts.background().pace(began, operation);
             }
         }
         return deleted;
     }
 
-    private Turn takeTurn(TtlRule rule) {
+    private Turn takeTurn(int ident, TtlRule rule) {
         CollectionEntry collection = rule.collection();
         try {
             int limit = turnLimit(collection);
             Selection expired = Selection.of(
                     rule.expiredAt(parts.clock().wallMillis()).limited(limit),
                     contexts.get().with(rule.collation()));
-            return collection.globalIndexes().isEmpty()
-                    ? new Turn(
-                            editor.many(collection.namespace(), expired, Edit.DELETE, operation)
-                                    .modified(),
-                            limit)
-                    : deleteWithGlobalIndexes(rule, expired, limit);
+            if (!collection.globalIndexes().isEmpty()) {
+                return deleteWithGlobalIndexes(rule, expired, limit);
+            }
+            if (collection.isInSeriesOrder()) {
+                SeriesExpiry pass =
+                        seriesPasses.computeIfAbsent(ident, _ -> new SeriesExpiry(parts, editor, operation));
+                return new Turn(pass.takeTurn(collection, expired, limit), !pass.isFinished());
+            }
+            return new Turn(
+                    editor.many(collection.namespace(), expired, Edit.DELETE, operation)
+                            .modified(),
+                    limit);
         } catch (CommandException | StorageFailure notNow) {
             operation.checkAlive();
             LogEvent.log(
@@ -174,13 +186,7 @@ public final class TtlMonitor implements Runnable {
         try (View view = parts.views().open()) {
             Totals totals = view.totals(collection);
             long meanBytes = totals.bytes() / Math.max(1, totals.documents());
-            // Each turn on a sealed time series seeks through its series again, and no migration waits for an unsharded
-            // one.
-            int factor = view.store().isSealed(collection.ident())
-                            && collection.ownership().isEmpty()
-                    ? SERIES_TURN_FACTOR
-                    : 1;
-            return factor * Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
+            return Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
         }
     }
 

@@ -1,12 +1,14 @@
 package io.ostraka.node.series;
 
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteParts;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -62,8 +66,7 @@ public final class SeriesSealer {
         LockSet locks = parts.terms().current().locks().begin().collection(series.namespace(), false, operation);
         boolean proposed = false;
         try {
-            // Excludes other seals until this one's outcome is known. Writers continue.
-            locks.keys(List.of(new IndexKey(series.ident(), new byte[0])), operation);
+            excludeOtherSeals(series, locks, operation);
             ChangeList changes = parts.changes();
             try (View view = parts.views().open()) {
                 Optional<IndexStore> store = current(view.catalog()).flatMap(this::nextStore);
@@ -80,6 +83,29 @@ public final class SeriesSealer {
                 locks.close();
             }
         }
+    }
+
+    /** Adds the removal of the blocks that a proposal's deletions leave empty. The proposal must hold no key locks. */
+    public static void dropEmptiedBlocks(
+            CollectionEntry series,
+            SortedSet<RecordId> deleted,
+            ChangeList changes,
+            PresentView present,
+            LockSet locks,
+            Operation operation) {
+        Supplier<Optional<Seal>> plan =
+                () -> Optional.of(Seal.dropping(present.get().store(), series.ident(), deleted))
+                        .filter(seal -> !seal.segments().isEmpty());
+        // Only a plan made under the lock is valid, but most deletions need not wait for it.
+        if (plan.get().isPresent()) {
+            excludeOtherSeals(series, locks, operation);
+            plan.get().ifPresent(seal -> changes.seal(series, seal));
+        }
+    }
+
+    /** Takes a lock that is held until the proposal's outcome is known. Other writers continue. */
+    private static void excludeOtherSeals(CollectionEntry series, LockSet locks, Operation operation) {
+        locks.keys(List.of(new IndexKey(series.ident(), new byte[0])), operation);
     }
 
     /** Returns the number of rows that the pass has left loose. */

@@ -9,6 +9,8 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.column.ColumnQuery;
+import io.ostraka.query.column.SeriesScan;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.execute.Source;
@@ -21,6 +23,7 @@ import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
@@ -33,6 +36,8 @@ import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.timeseries.TimeSeries;
+import io.ostraka.storage.SeriesCursor;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -155,6 +160,20 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                     collection.namespace());
         }
         return indexed;
+    }
+
+    /** Scans whole measurements of a collection in series order, orphans included, from a bound between record IDs. */
+    public SeriesScan scanSeries(View view, ReadableCollection series, byte[] from) {
+        ColumnQuery scan = new ColumnQuery(
+                TimeSeries.of(series.options().getDocument("timeseries")),
+                queryOn(series).filter(),
+                Optional.empty(),
+                List.of(new IndexKeyRange(from, KeyString.builder().after())),
+                false,
+                Optional.empty(),
+                Long.MAX_VALUE,
+                Optional.empty());
+        return new SeriesScan(scan, () -> new SeriesCursor(view.store(), series.ident()), context, _ -> {});
     }
 
     /** Runs it for the different values of a path; rows hold at least those. */

@@ -26,9 +26,6 @@ import org.jspecify.annotations.NullMarked;
 public record TimeSeries(String timeField, Optional<String> metaField, long roundingSeconds) {
     public static final String BUCKETS_PREFIX = "system.buckets.";
 
-    /** The name of the unlisted index on the time field, which finds expired measurements. */
-    public static final String EXPIRY_INDEX = "$expiry";
-
     /** Reads the validated {@code timeseries} option of a collection. */
     public static TimeSeries of(BsonDocument options) {
         long rounding = switch (options.getString("granularity", new BsonString(""))

@@ -11,7 +11,6 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.query.search.SearchIndexChange;
-import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
 import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
@@ -212,7 +211,6 @@ sealed interface ShapeChange {
                 return named;
             }
             return indexes(shape).stream()
-                    .filter(index -> !name(index).equals(TimeSeries.EXPIRY_INDEX))
                     .filter(index -> which.isDocument()
                             ? fields(index.getDocument("key")).equals(fields(which.asDocument()))
                             : !isId(index) && !supports(index))

@@ -304,7 +304,9 @@ class OplogReplayCasesTest {
                 .containsEntry("numIndexesAfter", 2);
         series.dropIndexes();
         assertThat(series.listIndexes()).isEmpty();
-        assertThat(run("collStats: 's'").get("indexSizes", Document.class)).containsKey("$expiry");
+        assertThat(run("collStats: 's'").get("indexSizes", Document.class))
+                .doesNotContainKey("t_1")
+                .hasSizeLessThan(2);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -133,6 +134,23 @@ public final class SeriesBench {
                 ratios.size(),
                 Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
                 Collections.min(ratios));
+        SizeBench.print("Expiry of the counters: %.1f %.1f s", expire(ours, "counters"), expire(theirs, "counters"));
+    }
+
+    /** Returns the seconds until all measurements have expired. They include up to a second until the pass starts. */
+    private static double expire(Server server, String name) {
+        server.admin("{setParameter: 1, ttlMonitorSleepSecs: 1}");
+        LongSupplier passes = () -> server.admin("{serverStatus: 1}")
+                .getEmbedded(List.of("metrics", "ttl", "passes"), Number.class)
+                .longValue();
+        long idle = passes.getAsLong();
+        SizeBench.await(() -> passes.getAsLong() > idle);
+        long start = System.nanoTime();
+        server.client.getDatabase("bench").runCommand(new Document("collMod", name).append("expireAfterSeconds", 1));
+        long before = passes.getAsLong();
+        SizeBench.await(() ->
+                passes.getAsLong() > before && server.collection(name).find().first() == null);
+        return SizeBench.secondsSince(start);
     }
 
     private void warmUp(Server server) {

@@ -12,9 +12,7 @@ import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.query.value.Values;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -241,14 +239,9 @@ final class CollectionTypeOptions {
         }
         BsonDocument series = options.getDocument("timeseries");
         String time = series.getString("timeField").getValue();
-        List<IndexDefinition> indexes = new ArrayList<>();
-        if (series.containsKey("metaField")) {
-            indexes.add(index(series.getString("metaField").getValue(), time));
-        }
-        if (options.containsKey("expireAfterSeconds")) {
-            indexes.add(index(time).withName(TimeSeries.EXPIRY_INDEX));
-        }
-        return indexes;
+        return series.containsKey("metaField")
+                ? List.of(index(series.getString("metaField").getValue(), time))
+                : List.of();
     }
 
     private static IndexDefinition index(String... fields) {

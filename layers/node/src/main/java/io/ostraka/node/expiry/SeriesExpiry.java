@@ -1,0 +1,72 @@
+package io.ostraka.node.expiry;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.crud.Editor;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.column.SeriesScan;
+import io.ostraka.storage.Keys;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One expiry pass over a collection in series order, which needs no index on the time. Each turn continues where the last
+ * one stopped. A proposal never ends within a run of a block's rows, so that it can drop the block. Not thread-safe.
+ */
+@NullMarked
+final class SeriesExpiry {
+    private final WriteParts parts;
+    private final Editor editor;
+    private final Operation operation;
+    private byte[] position = {};
+    private boolean finished;
+
+    SeriesExpiry(WriteParts parts, Editor editor, Operation operation) {
+        this.parts = parts;
+        this.editor = editor;
+        this.operation = operation;
+    }
+
+    /** Examines about {@code limit} expired measurements, and returns the number that it deleted. */
+    long takeTurn(CollectionEntry series, Selection expired, int limit) {
+        long deleted = 0;
+        try (View view = parts.views().open();
+                SeriesScan scan = expired.scanSeries(view, series, position)) {
+            for (int examined = 0; examined < limit && !finished; ) {
+                SortedMap<RecordId, RawDocument> group = nextGroup(scan);
+                if (!group.isEmpty()) {
+                    deleted += editor.deleteFound(series, expired, group, operation);
+                    examined += group.size();
+                    position = Keys.after(group.lastKey().toByteArray());
+                }
+            }
+        }
+        return deleted;
+    }
+
+    private SortedMap<RecordId, RawDocument> nextGroup(SeriesScan scan) {
+        SortedMap<RecordId, RawDocument> group = new TreeMap<>();
+        int maxDocuments = parts.proposer().bulkFactor() * WriteLimits.PROPOSAL_DOCUMENTS;
+        long bytes = 0;
+        while (!finished && group.size() < maxDocuments && bytes < WriteLimits.PROPOSAL_BYTES) {
+            int rows = scan.next();
+            finished = rows == 0;
+            for (int i = 0; i < rows; i++) {
+                RawDocument document = scan.document(i);
+                group.put(scan.id(i), document);
+                bytes += document.size();
+            }
+        }
+        return group;
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+}

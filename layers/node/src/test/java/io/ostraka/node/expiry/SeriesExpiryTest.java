@@ -1,0 +1,131 @@
+package io.ostraka.node.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.column.BlockCursor;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.member.TestMember;
+import io.ostraka.node.series.SeriesSealer;
+import io.ostraka.node.view.View;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.SeriesCursor;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SeriesExpiryTest {
+    private static final Namespace SERIES = new Namespace("test", "series");
+    private static final long FUTURE = 1L << 45;
+
+    private TestMember test;
+    private TtlMonitor monitor;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        test = new TestMember(directory);
+        monitor = new TtlMonitor(
+                test.member().parts(),
+                test.member().editor(),
+                () -> test.member().context(() -> {}),
+                new TtlSchedule(TtlSchedule.PAUSE),
+                test.operation());
+    }
+
+    @AfterEach
+    void close() {
+        test.close();
+    }
+
+    private void create(String options, String... indexes) {
+        test.member()
+                .collections()
+                .create(
+                        SERIES,
+                        new CollectionWriter.Definition(
+                                Optional.empty(),
+                                BsonDocument.parse(
+                                        "{timeseries: {timeField: 't', metaField: 'm', granularity: 'seconds'}"
+                                                + options + "}"),
+                                Stream.of(indexes)
+                                        .map(index -> IndexDefinition.parse(TestMember.document(index)))
+                                        .toList(),
+                                Optional.empty()),
+                        test.operation());
+    }
+
+    private void insert(int series, long from, int count) {
+        String[] documents = LongStream.range(from, from + count)
+                .mapToObj(time -> "{m: " + series + ", t: {$date: " + time + "}}")
+                .toArray(String[]::new);
+        assertThat(test.insert(SERIES, documents).errors()).isEmpty();
+    }
+
+    private void seal() {
+        new SeriesSealer(test.member().parts(), test.member().views().catalog().get(SERIES), test.operation())
+                .runThoroughly();
+    }
+
+    private void assertRemaining(long count) {
+        try (View view = test.member().view()) {
+            CollectionEntry series = view.catalog().get(SERIES);
+            assertThat(view.totals(series).documents()).isEqualTo(count);
+            assertThat(new Validation(view, series, test.member().parts().indexer(), test.operation())
+                            .run()
+                            .errors())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void wholeBlocksLeaveNoWorkForTheSealer() {
+        create(", expireAfterSeconds: 1");
+        insert(1, 0, 2_100);
+        seal();
+        assertThat(monitor.expire()).isEqualTo(2_100);
+        try (View view = test.member().view();
+                BlockCursor cursor = new SeriesCursor(
+                        view.store(), view.catalog().get(SERIES).ident())) {
+            assertThat(cursor.peek(new byte[0], false))
+                    .as("a block or a deletion marker")
+                    .isNull();
+        }
+        test.reopen();
+        assertRemaining(0);
+    }
+
+    @Test
+    void aPartialRuleSparesOtherSeriesAndTheRestOfABlock() {
+        create("", "{key: {t: 1}, name: 't', expireAfterSeconds: 1, partialFilterExpression: {m: 1}}");
+        insert(0, 0, 50);
+        insert(1, 0, 50);
+        insert(1, FUTURE, 20);
+        seal();
+        insert(1, 7, 1);
+        assertThat(monitor.expire()).isEqualTo(51);
+        assertRemaining(70);
+    }
+
+    @Test
+    void aTurnContinuesAfterThePreviousOne() {
+        create(", expireAfterSeconds: 1");
+        insert(1, 0, 13_000);
+        Set<Integer> pending = monitor.allRules();
+        long first = monitor.round(pending);
+        assertThat(pending).hasSize(1);
+        insert(0, 0, 5);
+        assertThat(first + monitor.round(pending)).isEqualTo(13_000);
+        assertThat(pending).isEmpty();
+        assertThat(monitor.expire()).isEqualTo(5);
+        assertRemaining(0);
+    }
+}
