@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,7 +32,7 @@ public record Seal(IndexStore store, List<Segment> segments) {
      * Plans the removal of the blocks that hold only the given records. It must follow their deletions in one proposal, and
      * no other seal of the collection may be applied meanwhile.
      */
-    public static Seal dropping(ReadView view, int ident, SortedSet<RecordId> deleted) {
+    public static Seal dropping(ReadView view, int ident, NavigableSet<RecordId> deleted) {
         RecordStore records = new RecordStore(ident);
         List<Segment> segments = new ArrayList<>();
         try (StoredBlocks blocks = new StoredBlocks(view, ident, true)) {

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -136,7 +136,7 @@ class SealTest {
         prepare(Family.RECORDS);
         sealAll();
         commit((batch, view) -> {
-            SortedSet<RecordId> all = ids(_ -> true);
+            NavigableSet<RecordId> all = ids(_ -> true);
             delete(batch, view, all);
             Seal.dropping(view, 7, all).apply(batch, view);
         });
@@ -151,7 +151,7 @@ class SealTest {
             sealAll();
             byte[] spared = anyKey();
             Seal drop;
-            SortedSet<RecordId> deleted = ids(key -> !Arrays.equals(key, spared));
+            NavigableSet<RecordId> deleted = ids(key -> !Arrays.equals(key, spared));
             try (ReadView view = engine.read()) {
                 drop = Seal.dropping(view, 7, deleted);
             }
@@ -168,14 +168,14 @@ class SealTest {
         assertThat(dropped).isGreaterThan(20);
     }
 
-    private SortedSet<RecordId> ids(Predicate<byte[]> selected) {
+    private NavigableSet<RecordId> ids(Predicate<byte[]> selected) {
         return new TreeSet<>(model.keySet().stream()
                 .filter(selected)
                 .map(RecordStore::recordId)
                 .toList());
     }
 
-    private void delete(Batch batch, ReadView view, SortedSet<RecordId> ids) {
+    private void delete(Batch batch, ReadView view, NavigableSet<RecordId> ids) {
         for (RecordId id : ids) {
             byte[] key = new RecordStore(7).key(id);
             model.remove(key);

@@ -32,8 +32,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -169,7 +169,7 @@ final class EditGroup implements WaitingEdits.Candidate {
             }
             ChangeList changes = changes();
             if (many && collection.isInSeriesOrder() && edited.stream().allMatch(each -> each.after.isEmpty())) {
-                SortedSet<RecordId> deleted =
+                NavigableSet<RecordId> deleted =
                         edited.stream().map(Edited::id).collect(Collectors.toCollection(TreeSet::new));
                 SeriesSealer.dropEmptiedBlocks(collection, deleted, changes, present, locks, operation);
             }

@@ -11,7 +11,7 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.storage.Keys;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,7 +39,7 @@ final class SeriesExpiry {
         try (View view = parts.views().open();
                 SeriesScan scan = expired.scanSeries(view, series, position)) {
             for (int examined = 0; examined < limit && !finished; ) {
-                SortedMap<RecordId, RawDocument> group = nextGroup(scan);
+                NavigableMap<RecordId, RawDocument> group = nextGroup(scan);
                 if (!group.isEmpty()) {
                     deleted += editor.deleteFound(series, expired, group, operation);
                     examined += group.size();
@@ -50,8 +50,8 @@ final class SeriesExpiry {
         return deleted;
     }
 
-    private SortedMap<RecordId, RawDocument> nextGroup(SeriesScan scan) {
-        SortedMap<RecordId, RawDocument> group = new TreeMap<>();
+    private NavigableMap<RecordId, RawDocument> nextGroup(SeriesScan scan) {
+        NavigableMap<RecordId, RawDocument> group = new TreeMap<>();
         int maxDocuments = parts.proposer().bulkFactor() * WriteLimits.PROPOSAL_DOCUMENTS;
         long bytes = 0;
         while (!finished && group.size() < maxDocuments && bytes < WriteLimits.PROPOSAL_BYTES) {

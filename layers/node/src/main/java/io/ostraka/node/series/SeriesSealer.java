@@ -20,9 +20,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -88,7 +88,7 @@ public final class SeriesSealer {
     /** Adds the removal of the blocks that a proposal's deletions leave empty. The proposal must hold no key locks. */
     public static void dropEmptiedBlocks(
             CollectionEntry series,
-            SortedSet<RecordId> deleted,
+            NavigableSet<RecordId> deleted,
             ChangeList changes,
             PresentView present,
             LockSet locks,
