@@ -157,7 +157,7 @@ public final class TtlMonitor implements Runnable {
             int limit = turnLimit(collection);
             Selection expired = Selection.of(
                     rule.expiredAt(parts.clock().wallMillis()).limited(limit),
-                    contexts.get().with(rule.collation()));
+                    contexts.get().with(rule.collation()).allowingCollectionScans());
             if (!collection.globalIndexes().isEmpty()) {
                 return deleteWithGlobalIndexes(rule, expired, limit);
             }

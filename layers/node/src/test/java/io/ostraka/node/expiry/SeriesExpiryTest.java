@@ -4,20 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.column.BlockCursor;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.run.QueryLimits;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.SeriesCursor;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SeriesExpiryTest {
     private static final Namespace SERIES = new Namespace("test", "series");
     private static final long FUTURE = 1L << 45;
+    private static final QueryLimits NO_TABLE_SCAN = new QueryLimits(16 << 20, 16 << 20, 1, true);
 
     private TestMember test;
     private TtlMonitor monitor;
@@ -36,7 +44,7 @@ class SeriesExpiryTest {
         monitor = new TtlMonitor(
                 test.member().parts(),
                 test.member().editor(),
-                () -> test.member().context(() -> {}),
+                () -> new RunContext(0, new BsonTimestamp(), () -> {}, new Random(0), NO_TABLE_SCAN),
                 new TtlSchedule(TtlSchedule.PAUSE),
                 test.operation());
     }
@@ -113,6 +121,21 @@ class SeriesExpiryTest {
         insert(1, 7, 1);
         assertThat(monitor.expire()).isEqualTo(51);
         assertRemaining(70);
+    }
+
+    @Test
+    void anUnconvertedSeriesExpiresDespiteNotablescan() {
+        create(", expireAfterSeconds: 1");
+        WriteParts parts = test.member().parts();
+        ChangeList changes = parts.changes();
+        changes.catalog(
+                new CatalogChange.SetOrder(parts.views().catalog().get(SERIES).ident(), Optional.empty()));
+        parts.proposer().propose(parts.terms().current().locks().begin(), changes, test.operation());
+        insert(1, 0, 3);
+        insert(1, FUTURE, 2);
+
+        assertThat(monitor.expire()).isEqualTo(3);
+        assertRemaining(2);
     }
 
     @Test

@@ -98,6 +98,14 @@ public record RunContext(
                 nowMillis, clusterTime, interruption, random, limits, collation, spill, foreign, allowed, userRoles);
     }
 
+    /** Returns a context that {@code notablescan} does not restrict. */
+    public RunContext allowingCollectionScans() {
+        QueryLimits relaxed = new QueryLimits(
+                limits.sortBytesMax(), limits.groupBytesMax(), limits.scanRangesMax(), false, limits.pool());
+        return new RunContext(
+                nowMillis, clusterTime, interruption, random, relaxed, collation, spill, foreign, indexes, userRoles);
+    }
+
     public RunContext withUserRoles(Supplier<BsonArray> roles) {
         return new RunContext(
                 nowMillis, clusterTime, interruption, random, limits, collation, spill, foreign, indexes, roles);
