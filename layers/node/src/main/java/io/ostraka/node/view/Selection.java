@@ -66,9 +66,12 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
 
     /** Adapts the query to the sorted metadata of a time series. Shard key values are stored and routed unsorted. */
     FindQuery queryOn(ReadableCollection collection) {
-        if (!collection.isTimeSeries()
-                || !(collection.options().getDocument("timeseries").get("metaField") instanceof BsonString meta)) {
+        if (!collection.isTimeSeries()) {
             return query;
+        }
+        FindQuery resolved = TimeIndexHint.resolve(query, collection);
+        if (!(collection.options().getDocument("timeseries").get("metaField") instanceof BsonString meta)) {
+            return resolved;
         }
         List<String> key =
                 collection.ownership().map(owned -> owned.key().fields()).orElse(List.of());
@@ -77,14 +80,14 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 && collection.indexes().stream()
                         .anyMatch(index -> index.lacksArrayKeys()
                                 && isHinted(index.definition(), query.hint().get()));
-        return (unusable ? query.unhinted() : query)
+        return (unusable ? query.unhinted() : resolved)
                 .filtered(MetadataFilter.widen(
                         query.filter(),
                         path -> isWithin(path, meta.getValue())
                                 && key.stream().noneMatch(field -> isWithin(path, field))));
     }
 
-    private static boolean isHinted(IndexDefinition index, RawDocument hint) {
+    static boolean isHinted(IndexDefinition index, RawDocument hint) {
         return new BsonString(index.name()).equals(hint.get(""))
                 || ValueOrder.equal(hint.toBson(), index.keyPattern().toBson());
     }

@@ -119,12 +119,22 @@ public record SupportingIndex(
         }
         if (!isEmpty) {
             collection.ifPresent(this::explainUnusableIndex);
+        }
+        if (!isEmpty && collection.filter(this::isKeyedByExpiryTime).isEmpty()) {
             throw INVALID_OPTIONS.because(
                     "Please create an index that starts with the proposed shard key before sharding the collection: db.getSiblingDB(\"%s\").getCollection(\"%s\").createIndex(%s%s)",
                     namespace.database(), namespace.collection(), key.pattern(), unique ? ", {unique: true}" : "");
         }
         collection.ifPresent(this::checkNoHiddenDuplicate);
         return Optional.of(definition(unique ? new BsonDocument("unique", BsonBoolean.TRUE) : new BsonDocument()));
+    }
+
+    /** Release 0.3.0 indexed the time of every expiring series, so its clients shard by it without creating an index. */
+    private boolean isKeyedByExpiryTime(CollectionEntry entry) {
+        return entry.isTimeSeries()
+                && !unique
+                && !key.hasHashed()
+                && key.fields().equals(entry.expiresBy().stream().toList());
     }
 
     /** Rejects a hidden index that the shard key's new index would duplicate. */

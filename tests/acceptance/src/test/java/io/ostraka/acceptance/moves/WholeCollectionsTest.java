@@ -178,6 +178,28 @@ class WholeCollectionsTest {
     }
 
     @Test
+    void anExpiringSeriesIsHintedAndShardedByTimeWithoutCreatingAnIndex(SharedCluster shared) {
+        MongoDatabase database = shared.client().getDatabase("expiringseries");
+        database.runCommand(Document.parse(
+                "{create: 'weather', timeseries: {timeField: 'at', metaField: 'place'}, expireAfterSeconds: 60}"));
+        MongoCollection<Document> weather = database.getCollection("weather");
+        long future = 1L << 45;
+        Document first = new Document("at", new Date(future)).append("place", "rome");
+        Document second = new Document("at", new Date(future + 1)).append("place", "oslo");
+        weather.insertMany(List.of(second, first));
+
+        assertThat(weather.find().hintString("at_1")).containsExactly(first, second);
+        assertThat(weather.find().hint(Indexes.ascending("at")).sort(new Document("place", 1)))
+                .containsExactly(second, first);
+        assertThatThrownBy(() -> weather.find().hintString("other").first()).hasMessageContaining("hint provided");
+
+        new Admin(shared.client()).run("{shardCollection: 'expiringseries.weather', key: {at: 1}}");
+
+        assertThat(weather.listIndexes()).extracting(index -> index.get("name")).contains("at_1");
+        database.drop();
+    }
+
+    @Test
     void bucketsAreReadOutsideThePrimaryShard(SharedCluster shared) {
         Admin admin = new Admin(shared.client());
         MongoDatabase database = shared.client().getDatabase("movedseries");

@@ -1,0 +1,41 @@
+package io.ostraka.node.view;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.sort.SortPattern;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Accepts a hint of the time index that release 0.3.0 gave every expiring time series, where that index does not exist. */
+@NullMarked
+final class TimeIndexHint {
+    private TimeIndexHint() {}
+
+    /** Replaces such a hint with the order of the index, unless the query has its own. */
+    static FindQuery resolve(FindQuery query, ReadableCollection series) {
+        if (query.hint().isEmpty() || query.limits().isPresent() || !(series instanceof CollectionEntry entry)) {
+            return query;
+        }
+        RawDocument hint = query.hint().get();
+        Optional<IndexDefinition> hinted =
+                entry.expiresBy().map(TimeIndexHint::indexOn).filter(index -> Selection.isHinted(index, hint));
+        if (hinted.isEmpty()
+                || entry.indexes().stream()
+                        .anyMatch(index -> index.isReady() && Selection.isHinted(index.definition(), hint))) {
+            return query;
+        }
+        return query.sort().isEmpty() && !query.countOnly()
+                ? query.unhinted().sorted(SortPattern.parse(hinted.get().keyPattern()))
+                : query.unhinted();
+    }
+
+    private static IndexDefinition indexOn(String time) {
+        RawDocument key = new RawBuilder().put(time, 1).build();
+        return IndexDefinition.parse(
+                new RawBuilder().put("key", key).put("name", time + "_1").build());
+    }
+}
