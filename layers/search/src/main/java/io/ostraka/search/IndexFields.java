@@ -6,12 +6,14 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.search.Mappings;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.Version;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The fields and terms of the Lucene documents. A change needs a new {@link #VERSION}, which rebuilds all indexes. */
 @NullMarked
@@ -95,6 +97,13 @@ final class IndexFields {
                 .putLong(tag)
                 .put(key)
                 .array());
+    }
+
+    /** Decodes {@link #shardKey}. Returns null if it was stored under another key pattern. */
+    static byte @Nullable [] decodeShardKey(BytesRef stored, long tag) {
+        return ByteBuffer.wrap(stored.bytes).getLong(stored.offset) == tag
+                ? Arrays.copyOfRange(stored.bytes, stored.offset + Long.BYTES, stored.offset + stored.length)
+                : null;
     }
 
     static long hash(byte[] bytes) {

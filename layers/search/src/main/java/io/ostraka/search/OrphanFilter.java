@@ -4,9 +4,7 @@ import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.View;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +20,6 @@ import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +63,8 @@ final class OrphanFilter {
         FixedBitSet orphans = new FixedBitSet(segment.maxDoc());
         BinaryDocValues keys = DocValues.getBinary(segment, IndexFields.SHARD_KEY);
         while (keys.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            BytesRef key = keys.binaryValue();
-            if (ByteBuffer.wrap(key.bytes).getLong(key.offset) == tag
-                    && !owned.contains(
-                            Arrays.copyOfRange(key.bytes, key.offset + Long.BYTES, key.offset + key.length))) {
+            byte[] key = IndexFields.decodeShardKey(keys.binaryValue(), tag);
+            if (key != null && !owned.contains(key)) {
                 orphans.set(keys.docID());
             }
         }

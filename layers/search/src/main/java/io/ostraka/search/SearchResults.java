@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
@@ -123,14 +124,14 @@ final class SearchResults implements DocumentStream, Work {
     /** Widens the search until the orphans that the index could not hide leave enough results. */
     private void rank(SearchQuery.ByVector vector, VectorRanker ranker) throws IOException {
         int all = snapshot.reader.maxDoc() + 1;
+        long keyTag = IndexFields.keyTag(collection);
         for (long factor = 1; ; factor *= GROWTH) {
             int count = (int) Math.min(all, factor * vector.limit());
             int candidates = (int) Math.min(all, factor * vector.candidates());
             holdHits(candidates);
             List<ScoreDoc> hits = ranker.nearest(count, candidates, context.interruption()::check);
             for (ScoreDoc hit : hits) {
-                if (page.size() < vector.limit()
-                        && (collection.ownership().isEmpty() || View.owns(collection, fetch(hit)))) {
+                if (page.size() < vector.limit() && isOwned(hit, keyTag)) {
                     page.add(hit);
                 }
             }
@@ -141,6 +142,26 @@ final class SearchResults implements DocumentStream, Work {
         }
     }
 
+    /** Fetches the document only if the index does not hold its current shard key yet. */
+    private boolean isOwned(ScoreDoc hit, long keyTag) throws IOException {
+        if (collection.ownership().isEmpty()) {
+            return true;
+        }
+        LeafReaderContext segment = segmentOf(hit);
+        BinaryDocValues keys = DocValues.getBinary(segment.reader(), IndexFields.SHARD_KEY);
+        byte[] key = keys.advanceExact(hit.doc - segment.docBase)
+                ? IndexFields.decodeShardKey(keys.binaryValue(), keyTag)
+                : null;
+        return key == null
+                ? View.owns(collection, fetch(hit))
+                : collection.ownership().orElseThrow().owns(key);
+    }
+
+    private LeafReaderContext segmentOf(ScoreDoc hit) {
+        List<LeafReaderContext> segments = snapshot.reader.leaves();
+        return segments.get(ReaderUtil.subIndex(hit.doc, segments));
+    }
+
     /** Includes a bit for each document in the sets of owned, matching and visited ones. */
     private void holdHits(int count) {
         memory.hold(count * HIT_BYTES + 3L * snapshot.reader.maxDoc() / Byte.SIZE);
@@ -149,8 +170,7 @@ final class SearchResults implements DocumentStream, Work {
     private RawDocument fetch(ScoreDoc hit) throws IOException {
         context.interruption().check();
         fetched++;
-        List<LeafReaderContext> segments = snapshot.reader.leaves();
-        LeafReaderContext segment = segments.get(ReaderUtil.subIndex(hit.doc, segments));
+        LeafReaderContext segment = segmentOf(hit);
         NumericDocValues numbers = DocValues.getNumeric(segment.reader(), IndexFields.NUMBER);
         long number = numbers.advanceExact(hit.doc - segment.docBase) ? numbers.longValue() : 0;
         return (number > 0 ? snapshot.view.locate(collection, number) : Optional.<RecordId>empty())

@@ -164,6 +164,25 @@ class SearchTest {
     }
 
     @Test
+    void aShardedVectorSearchFetchesEachHitOnce() {
+        try (MongoClient first = MongoClients.create(cluster.shardConnectionString(0));
+                MongoClient second = MongoClients.create(cluster.shardConnectionString(1))) {
+            List<MongoDatabase> shards = List.of(first.getDatabase("d"), second.getDatabase("d"));
+            shards.forEach(shard -> shard.runCommand(new Document("profile", 2)));
+            assertThat(run("sharded", "{" + NEAR + "limit: 9, exact: true}}")).hasSize(4);
+            long examined = 0;
+            for (MongoDatabase shard : shards) {
+                shard.runCommand(new Document("profile", 0));
+                for (Document entry : shard.getCollection("system.profile").find(new Document("ns", "d.sharded"))) {
+                    examined += entry.<Number>get("docsExamined", 0).longValue();
+                }
+                shard.getCollection("system.profile").drop();
+            }
+            assertThat(examined).isEqualTo(4);
+        }
+    }
+
+    @Test
     void anOversizedDocumentIsLeftOutAndCounted() {
         MongoCollection<Document> collection = database.getCollection("large");
         String path = "p".repeat(10_000);
