@@ -46,7 +46,7 @@ final class IndexFeeder implements Closeable {
     /** The JVM indexes one larger document at a time, since each can take its whole {@link DocumentBudget}. */
     private static final int LARGE_DOCUMENT_BYTES = 256 << 10;
 
-    private static final Object LARGE_DOCUMENTS = new Object();
+    static final Object LARGE_DOCUMENTS = new Object();
 
     private final Mappings mappings;
     private final Directory directory;
