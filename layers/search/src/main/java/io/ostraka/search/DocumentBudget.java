@@ -27,6 +27,9 @@ final class DocumentBudget {
     private static final int POSITION_BYTES = 2;
     private static final int HASH_MASK = (1 << 23) - 1;
 
+    /** A repeated word takes little heap, but its length costs time. */
+    private static final int REPEAT_DIVISOR = 16;
+
     /** Below this, every word counts as new, which spares small documents the set of hashes. */
     private static final long SMALL_BYTES = 2 << 20;
 
@@ -46,7 +49,10 @@ final class DocumentBudget {
             @Override
             protected boolean accept() {
                 BytesRef word = term.getBytesRef();
-                charge(used < SMALL_BYTES || isNew(word) ? WORD_BYTES + word.length : POSITION_BYTES);
+                charge(
+                        used < SMALL_BYTES || isNew(word)
+                                ? WORD_BYTES + word.length
+                                : POSITION_BYTES + word.length / REPEAT_DIVISOR);
                 return true;
             }
         };
