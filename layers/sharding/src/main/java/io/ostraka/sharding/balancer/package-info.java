@@ -6,7 +6,7 @@
  * into moves; the loop on the config servers' leader gathers the
  * state, and executes them.
  *
- * <p><b>Always.</b> The policy is a pure function. It never names a shard twice as donor or twice as recipient, and
- * each move for balance makes the difference between its two shards smaller, so repeating it comes to rest.
+ * <p><b>Always.</b> The policy is a pure function. Each
+ * move for balance makes the difference between its two shards smaller, so repeating it comes to rest.
  */
 package io.ostraka.sharding.balancer;
