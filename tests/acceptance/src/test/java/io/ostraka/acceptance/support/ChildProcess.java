@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 
 /** The program in a process of its own, ended by its own handle. */
 public final class ChildProcess implements AutoCloseable {
+    private static final String DEFAULT_HEAP = "-Xmx512m";
     private static final long START_SECONDS = 120;
     private static final long END_SECONDS = 30;
     private static final int MAX_FORKS = 6;
@@ -75,7 +76,7 @@ public final class ChildProcess implements AutoCloseable {
     /** Starts the program with a heap of so many megabytes and waits until it printed a line. */
     public static ChildProcess startInHeap(int megabytes, Predicate<String> isReady, String... arguments) {
         List<String> command = command(classPath(), "io.ostraka.server.cli.Main", arguments);
-        command.set(1, "-Xmx" + megabytes + "m");
+        command.set(command.indexOf(DEFAULT_HEAP), "-Xmx" + megabytes + "m");
         return run(command, isReady).awaitReady(arguments);
     }
 
@@ -102,7 +103,7 @@ public final class ChildProcess implements AutoCloseable {
     public static List<String> command(String classPath, String program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElseThrow(),
-                "-Xmx512m",
+                DEFAULT_HEAP,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UnlockDiagnosticVMOptions",
