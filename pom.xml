@@ -80,7 +80,9 @@
     <!-- Short tests end before the optimizing compiler pays off. -->
     <test.jit>1</test.jit>
     <test.opens></test.opens>
-    <!-- Test JVMs of the modules whose tests mostly wait; ./ostraka test raises it. -->
+    <!-- Huge pages, which only Linux has, save page faults. The compiler's own output needs no verification. -->
+    <test.speed>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.speed>
+    <!-- Test JVMs of the modules that would leave a core idle; ./ostraka test raises it. -->
     <test.forks>1</test.forks>
     <test.groups></test.groups>
     <test.excludedGroups>long,reference</test.excludedGroups>
@@ -159,7 +161,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>

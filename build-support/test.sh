@@ -61,7 +61,8 @@ if [ "$lint" = true ]; then
   ) > "$log.lint" 2>&1 &
   linter=$!
 fi
-MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m ${MAVEN_OPTS:-}" \
+huge_pages="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off"
+MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages ${MAVEN_OPTS:-}" \
   "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
 status=${PIPESTATUS[0]}
 if [ "$lint" = true ]; then

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Assembles the archives in dist/ from what Maven collected in packaging/target. Run by `./ostraka package`.
-# Given a directory, it writes only the portable archive, there.
+# Given a directory, it writes only the portable archive, there, with the fastest compression.
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
@@ -9,6 +9,7 @@ target=$root/packaging/target
 jdk=$JAVA_HOME/bin
 stage=$target/stage
 dist=${1:-$root/dist}
+if [ $# = 0 ]; then compression=-6; else compression=-1; fi
 
 copy_program() {
   bash packaging/assemble.sh "$stage" "$target/dependency"
@@ -77,7 +78,7 @@ add_startup_cache() {
 archive() {
   chmod -R a+rX,go-w "$stage"
   mv "$stage" "$target/$1"
-  tar --owner=0 --group=0 -C "$target" -czf "$target/$1.tar.gz" "$1"
+  tar --owner=0 --group=0 -C "$target" -cf - "$1" | gzip "$compression" > "$target/$1.tar.gz"
   mv "$target/$1" "$stage"
   mv "$target/$1.tar.gz" "$dist"
   echo "$dist/$1.tar.gz"

@@ -5,10 +5,6 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-core</artifactId>
-  <properties>
-    <!-- Property tests are CPU-bound and need the optimizing compiler. -->
-    <test.jit>4</test.jit>
-  </properties>
   <dependencies>
     <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

@@ -5,10 +5,6 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-query</artifactId>
-  <properties>
-    <!-- Property tests are CPU-bound and need the optimizing compiler. -->
-    <test.jit>4</test.jit>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>

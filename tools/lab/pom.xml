@@ -5,6 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-lab</artifactId>
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId></dependency>

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the scripts in {@code examples/} and checks that each bad key shows a problem and each good key none. */
@@ -18,6 +19,7 @@ class ShardKeyExamplesTest {
             Pattern.compile("(good|bad) .*hot shard +(\\d+)%, shards per query (\\d+), largest value (\\d+)%");
 
     @Test
+    @Tag("long")
     void goodKeysAvoidTheProblemsOfBadKeys() throws IOException {
         Clients.assumePresent();
         String script;

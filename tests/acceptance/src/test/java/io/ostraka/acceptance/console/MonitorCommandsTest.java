@@ -63,6 +63,7 @@ class MonitorCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void heatMapCountsClientOperationsWhileSamplingIsOn() {
         var collection = console.shard("heat", "k.a");
         try (MongoClient shard = MongoClients.create(console.cluster.shardConnectionString(0))) {

@@ -3,13 +3,13 @@ package io.ostraka.acceptance.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.acceptance.support.TestSize;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,13 +26,14 @@ class ParserFuzzTest {
     private static final String EXCLUDED = "io.ostraka.server.options.OptionTable";
 
     @Test
+    @Tag("long")
     void parsersFailOnlyWithTheirDeclaredErrors(@TempDir Path directory) throws Exception {
         Path corpus = Files.createDirectory(directory.resolve("corpus"));
         List<byte[]> seeds = ParserTarget.seeds();
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(corpus.resolve("seed" + i), seeds.get(i));
         }
-        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(300, 200_000));
+        int runs = Integer.getInteger("ostraka.fuzz.runs", 200_000);
         Path log = Path.of("target", "fuzz.log");
         Process jazzer = new ProcessBuilder(ChildProcess.command(
                         ChildProcess.classPath(),

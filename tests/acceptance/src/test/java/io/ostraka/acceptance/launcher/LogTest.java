@@ -87,6 +87,7 @@ class LogTest {
     }
 
     @Test
+    @Tag("long")
     void isRotatedByCommandAndBySignal() throws Exception {
         try (MongoClient client = MongoClients.create(url())) {
             assertThat(client.getDatabase("admin").runCommand(new Document("logRotate", 1)))

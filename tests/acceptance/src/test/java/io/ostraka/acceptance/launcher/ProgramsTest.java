@@ -52,6 +52,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void separateProcessesMakeACluster() throws IOException {
         List<ChildProcess> all = new ArrayList<>();
         try {
@@ -242,6 +243,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void forkWaitsUntilConnectionsAreAccepted() throws IOException {
         Path pid = folder.resolve("fork.pid");
         Path log = folder.resolve("fork.log");

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +159,7 @@ class IndexBuildTest {
     }
 
     @Test
+    @Tag("long")
     void aUniqueBuildFindsADuplicateInAnotherSegment() {
         try (OneNode node = new OneNode(folder);
                 MongoClient client = node.client()) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ class AutomationTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberStepsUpAndIsReadOnlyWithoutItsReplicaSet() throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node first = members.start(root.resolve("a"));
@@ -81,6 +83,7 @@ class AutomationTest {
     }
 
     @Test
+    @Tag("long")
     void theMetricsOfRatisAreExported() throws Exception {
         int port = ChildProcess.freePorts(1);
         try (LocalMembers members = new LocalMembers();

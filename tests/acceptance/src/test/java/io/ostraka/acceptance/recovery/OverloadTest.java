@@ -58,6 +58,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void smallRequestsWithLargeResults() throws Exception {
         try (Mongod mongod = new Mongod(root).start()) {
             var data = data(mongod.client());

@@ -36,6 +36,7 @@ class ServerProcessTest {
 
     @ParameterizedTest
     @CsvSource("find, 20")
+    @Tag("long")
     void otherClientsAreServedWhileEndlessOperationsRun(String command, int count) throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (ExecutorService queries = Executors.newCachedThreadPool();
@@ -95,6 +96,7 @@ class ServerProcessTest {
     }
 
     @Test
+    @Tag("long")
     void aServerWhoseHeapStaysFullExits() {
         List<String> command = ChildProcess.command(
                 ChildProcess.classPath(),

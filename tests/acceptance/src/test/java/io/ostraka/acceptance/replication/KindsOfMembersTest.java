@@ -46,6 +46,7 @@ class KindsOfMembersTest {
     }
 
     @Test
+    @Tag("long")
     void theMemberOfTheHighestPriorityLeadsWheneverItCan() {
         try (Members members = new Members(folder, 3)) {
             initiate(

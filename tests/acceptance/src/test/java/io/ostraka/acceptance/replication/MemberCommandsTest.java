@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -218,6 +219,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void shellsLockAndUnlock() {
         Clients.assumePresent();
         try (OneNode node = new OneNode(folder.resolve("shell"))) {

@@ -32,6 +32,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -358,6 +359,7 @@ class OplogTest {
     }
 
     @Test
+    @Tag("long")
     void shellsPrintHowMuchItHolds() {
         Clients.assumePresent();
         things.insertOne(new Document("_id", 1));

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,6 +184,7 @@ class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void anOversizedDocumentIsLeftOutAndCounted() {
         MongoCollection<Document> collection = database.getCollection("large");
         String path = "p".repeat(10_000);

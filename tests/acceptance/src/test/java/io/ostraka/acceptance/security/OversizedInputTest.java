@@ -169,6 +169,7 @@ class OversizedInputTest extends SmallServersFixture {
 
     @ParameterizedTest
     @MethodSource("hosts")
+    @Tag("long")
     void idleCursorsEndAtTheBudget(String host) throws IOException {
         String range = "{$range: [0, 5000]}";
         List<String> requests = List.of(
@@ -232,6 +233,7 @@ class OversizedInputTest extends SmallServersFixture {
 
     @ParameterizedTest
     @MethodSource("hosts")
+    @Tag("long")
     void aLargeStoredDocumentCanBeMergedAndJoined(String host) throws IOException {
         try (WireClient root = new WireClient(host, "root")) {
             String points =

@@ -32,6 +32,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -239,6 +240,7 @@ class ChangeStreamImagesTest {
 
     @ParameterizedTest
     @EnumSource(Through.class)
+    @Tag("long")
     void anUpdateOfALargeValueIsSplitOrProjectedAfterTheLookup(Through through) {
         MongoCollection<Document> things = withImages("lookup", through);
         things.insertOne(new Document("_id", 1).append("text", "x".repeat(9 << 20)));

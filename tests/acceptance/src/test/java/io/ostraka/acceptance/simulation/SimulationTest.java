@@ -100,6 +100,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aSeedReplaysExactly() {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
