@@ -15,9 +15,12 @@ import org.jspecify.annotations.NullMarked;
 final class TimeIndexHint {
     private TimeIndexHint() {}
 
-    /** Replaces such a hint with the order of the index, unless the query has its own. */
+    /** Replaces such a hint with the order of the index, unless the query has its own. Key bounds and metadata need a real index. */
     static FindQuery resolve(FindQuery query, ReadableCollection series) {
-        if (query.hint().isEmpty() || query.limits().isPresent() || !(series instanceof CollectionEntry entry)) {
+        if (query.hint().isEmpty()
+                || query.limits().isPresent()
+                || !query.metadata().isEmpty()
+                || !(series instanceof CollectionEntry entry)) {
             return query;
         }
         RawDocument hint = query.hint().get();

@@ -267,6 +267,18 @@ $expr: {$gt: ['$v', '$n']}
     }
 
     @Test
+    void aHintOfTheAbsentTimeIndexScansColumns() {
+        both("collMod: NAME, expireAfterSeconds: 1500000000");
+        insert(200);
+        seal();
+        var hinted = database.getCollection("sealed").find().hintString("t_1");
+        assertThat(hinted.explain().toJson()).contains("COLUMN_SCAN");
+        assertThat(hinted.map(each -> each.getDate("t")).into(new ArrayList<>()))
+                .hasSize(200)
+                .isSorted();
+    }
+
+    @Test
     void elementsOfMetadataArraysAreFound() {
         metadata.addAll(List.of("m: ['text', 'other'],", "m: [],"));
         insert(200);

@@ -191,6 +191,9 @@ class WholeCollectionsTest {
         assertThat(weather.find().hintString("at_1")).containsExactly(first, second);
         assertThat(weather.find().hint(Indexes.ascending("at")).sort(new Document("place", 1)))
                 .containsExactly(second, first);
+        assertThatThrownBy(
+                        () -> weather.find().hintString("at_1").returnKey(true).first())
+                .hasMessageContaining("hint provided");
         assertThatThrownBy(() -> weather.find().hintString("other").first()).hasMessageContaining("hint provided");
 
         new Admin(shared.client()).run("{shardCollection: 'expiringseries.weather', key: {at: 1}}");
