@@ -76,6 +76,8 @@ case $1 in
   install)
     lock
     maven -Prelease -pl server,tools/junit install
-    # Releases up to 0.3.0 had this Maven version, and existing builds depend on it.
-    maven -Prelease -pl server,tools/junit -Drevision=0.1.0-SNAPSHOT -Dmaven.main.skip install ;;
+    # Existing builds depend on the Maven versions of earlier releases. Those up to 0.3.0 had the first one.
+    for earlier in 0.1.0-SNAPSHOT 0.4.0; do
+      maven -Prelease -pl server,tools/junit -Drevision=$earlier -Dmaven.main.skip install
+    done ;;
 esac
