@@ -49,7 +49,7 @@ class ReshardingFailoverTest {
 
     private record Fault(String command, String step, int role) {}
 
-    private final long seed = Long.getLong("simulation.seed", 1);
+    private final long seed = TestSize.seed("simulation.seed", 1);
     private final Random random = new Random(seed);
     private final Scheduler scheduler = new Scheduler(seed);
     private final LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);
@@ -71,7 +71,7 @@ class ReshardingFailoverTest {
         }
         Collections.shuffle(faults, random);
         simulate(() -> faults.stream()
-                .limit(TestSize.of(5, faults.size()))
+                .limit(TestSize.of(5, 30, faults.size()))
                 .forEach(fault -> assertThatCode(() -> survive(fault))
                         .as("%s, seed %d", fault, seed)
                         .doesNotThrowAnyException()));
@@ -230,6 +230,7 @@ class ReshardingFailoverTest {
     }
 
     private void simulate(Runnable scenario) {
+        System.out.println("simulation.seed=" + seed);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {

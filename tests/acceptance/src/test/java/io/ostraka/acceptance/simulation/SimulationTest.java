@@ -27,13 +27,14 @@ class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
     private static final int LIVES = 10;
 
-    private static final int WORLDS = TestSize.of(1, 4);
-    private static final int WORLDS_LONG = 1_000;
+    private static final int WORLDS = TestSize.of(1, 1, 4);
+    private static final int WORLDS_LONG = TestSize.ofLong(12, 1_000);
     /** Until it must have been found; mostly it is in the first few. */
     private static final int WORLDS_OF_A_MUTANT = 100;
 
-    private static final int WORLDS_OF_CHANGES = 10;
-    private static final int WORLDS_OF_MOVED_DATABASES = TestSize.of(1, 5);
+    private static final int WORLDS_OF_A_RARE_MUTANT = 1_000;
+    private static final int WORLDS_OF_CHANGES = TestSize.ofLong(3, 10);
+    private static final int WORLDS_OF_MOVED_DATABASES = TestSize.of(1, 2, 5);
 
     /** The runs per world of the slowest scenarios. */
     private static final int SLOW_RUNS = TestSize.of(4, LIVES);
@@ -90,21 +91,20 @@ class SimulationTest {
 
     @Test
     @Tag("long")
-    void alsoInTenThousandLives() throws IOException {
+    void acknowledgedWritesSurviveManySeeds() throws IOException {
         run(WORLDS_LONG, this::write);
     }
 
     @Test
     void transactionsAcrossShardsAreAtomicAndIsolated() throws IOException {
-        runTransactions(Integer.getInteger("simulation.worlds", TestSize.of(1, 2)));
+        runTransactions(Integer.getInteger("simulation.worlds", TestSize.of(1, 1, 2)));
     }
 
     @Test
-    @Tag("long")
     void aSeedReplaysExactly() {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
-        for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 20)); seed++) {
+        for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 3, 20)); seed++) {
             Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
             live(seed, Mutant.NONE, life);
             long first = steps.getAndSet(0);
@@ -124,7 +124,7 @@ class SimulationTest {
 
     @Test
     @Tag("long")
-    void transactionsAcrossShardsSurviveTenThousandSeeds() throws IOException {
+    void transactionsAcrossShardsSurviveManySeeds() throws IOException {
         runTransactions(WORLDS_LONG);
     }
 
@@ -132,7 +132,7 @@ class SimulationTest {
     void aGlobalIndexStaysExact() throws IOException {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
-        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 200)), (world, seed, number) -> {
+        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 4, 200)), (world, seed, number) -> {
             new GlobalIndexScenario(world, seed, number).run();
             lives.incrementAndGet();
         });
@@ -143,7 +143,7 @@ class SimulationTest {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
         AtomicLong peak = new AtomicLong();
-        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 20)), (world, seed, number) -> {
+        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 3, 20)), (world, seed, number) -> {
             peak.accumulateAndGet(new DrainScenario(world, seed, "drained" + number).run(), Math::max);
             lives.incrementAndGet();
         });
@@ -212,12 +212,12 @@ class SimulationTest {
     @Tag("long")
     void aRareMutantIsFound() throws IOException {
         Mutant mutant = Mutant.FOLLOWS_FROM_A_NEW_TIME;
-        assertThat(firstFailure(WORLDS_LONG, mutant, this::write)).isPresent();
+        assertThat(firstFailure(WORLDS_OF_A_RARE_MUTANT, mutant, this::write)).isPresent();
     }
 
     private Optional<AssertionError> firstFailure(int worlds, Mutant mutant, Life life) throws IOException {
         Long only = Long.getLong("simulation.seed");
-        long first = only != null ? only : Boolean.getBoolean("ostraka.long") ? System.nanoTime() : 100;
+        long first = TestSize.seed("simulation.seed", 100);
         int number = only != null ? 1 : worlds;
         // Parallel worlds would contend for the JVM's shared locks, which changes the order of their threads.
         for (int i = 0; i < number; i++) {

@@ -1,10 +1,33 @@
 package io.ostraka.acceptance.support;
 
-/** Sizes of tests that run in both suites. {@code ./ostraka test --long} sets the property {@code ostraka.long}. */
+/**
+ * Selects the size of a test for the suite that runs it. {@code ./ostraka test --long} sets the property {@code
+ * ostraka.long}. Adding {@code -Dostraka.full=true} selects the full sizes, which take many hours.
+ */
 public final class TestSize {
+    private static final boolean FULL = Boolean.getBoolean("ostraka.full");
+    private static final boolean LONG = FULL || Boolean.getBoolean("ostraka.long");
+
     private TestSize() {}
 
     public static int of(int inDefaultSuite, int inLongSuite) {
-        return Boolean.getBoolean("ostraka.long") ? inLongSuite : inDefaultSuite;
+        return of(inDefaultSuite, inLongSuite, inLongSuite);
+    }
+
+    public static int of(int inDefaultSuite, int inLongSuite, int full) {
+        return FULL ? full : LONG ? inLongSuite : inDefaultSuite;
+    }
+
+    /** Returns the size of a test that only the long suite runs. */
+    public static int ofLong(int inLongSuite, int full) {
+        return FULL ? full : inLongSuite;
+    }
+
+    /**
+     * Returns the value of a seed property. Without one, the default suite uses a fixed seed and the long suite a new
+     * one, so that successive runs draw different samples. The caller must report the seed.
+     */
+    public static long seed(String property, long inDefaultSuite) {
+        return Long.getLong(property, LONG ? System.nanoTime() : inDefaultSuite);
     }
 }
