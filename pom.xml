@@ -309,6 +309,12 @@
       <modules><module>tests/ecosystem</module></modules>
     </profile>
     <profile>
+      <!-- A part of the long suite does not repeat what the default suite has run at the same size. -->
+      <id>part</id>
+      <activation><property><name>ostraka.part</name></property></activation>
+      <properties><test.groups>long | scaled</test.groups></properties>
+    </profile>
+    <profile>
       <!-- Everything ./ostraka test asks for beyond compiling and testing; -Dquick switches it off between edits. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>

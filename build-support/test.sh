@@ -1,26 +1,51 @@
 #!/usr/bin/env bash
-# ./ostraka test [--long | --reference DIR] [maven arguments]: the whole suite, then its minutes by group.
+# ./ostraka test [--long [--part N] [--allow-skipped] | --reference DIR] [maven arguments]
+# Runs a suite, then prints its time by group. See docs/contributing/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
+usage() { echo "ostraka: $1" >&2; exit 2; }
+
 # Maven arguments may select modules, and the linter needs all of them.
-case "$*" in "" | --long) lint=true ;; *) lint=false ;; esac
+case "$*" in "" | --long | "--long --allow-skipped") lint=true ;; *) lint=false ;; esac
 
 excluded=long,reference
+allow_skipped=true
+budgets=false
 case "${1:-}" in
-  --long) shift; excluded=reference; set -- -Pecosystem -Dtest.jit=4 -Dostraka.long=true "$@" ;;
+  --long)
+    shift
+    excluded=reference
+    allow_skipped=false
+    selection=(-Pecosystem)
+    while :; do
+      case "${1:-}" in
+        --allow-skipped) allow_skipped=true; shift ;;
+        --part)
+          mkdir -p target
+          classes=$PWD/target/long-part.txt
+          bash build-support/long-part.sh "${2:-}" > "$classes" || exit
+          [ -s "$classes" ] || usage "--part needs the number of a part in build-support/long-parts.txt."
+          # The default suite runs the code checks.
+          selection=(-Dquick -Dostraka.part="$2" -Dsurefire.includesFile="$classes")
+          if grep -q /ecosystem/ "$classes"; then selection+=(-Pecosystem); fi
+          shift 2 ;;
+        *) break ;;
+      esac
+    done
+    set -- -T2 -Dtest.forks=2 -Dtest.jit=4 -Dostraka.long=true "${selection[@]}" "$@" ;;
+  --part | --allow-skipped) usage "$1 must follow --long." ;;
   --reference)
     reference=${2:-}
     [[ $reference = /* ]] || reference=$OLDPWD/$reference
     if [ $# -lt 2 ] || [ ! -x "$reference/mongod" ] || [ ! -x "$reference/mongos" ]; then
-      echo "ostraka: --reference needs the directory that holds MongoDB's mongod and mongos." >&2
-      exit 2
+      usage "--reference needs the directory that holds MongoDB's mongod and mongos."
     fi
     shift 2
     excluded=none
+    # These tests run serially, because they share MongoDB deployments.
     set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
-  # The other suites run serially: they measure times, or share MongoDB deployments.
-  *) set -- -T2 -Dtest.forks=2 -Dsurefire.timeout=2400 "$@" ;;
+  *) budgets=true; set -- -T2 -Dtest.forks=2 -Dsurefire.timeout=2400 "$@" ;;
 esac
 
 started=$(date +%s)
@@ -86,7 +111,7 @@ awk '
     seconds[group] += $3; tests[group] += $4; skipped[group] += $6 }
   END { for (g in seconds) printf "  %-28s %7.1f s  %6d tests%s\n", g, seconds[g], tests[g], skipped[g] ? "  " skipped[g] " skipped" : "" }' "$times" | sort
 # The budgets stand in docs/contributing/testing.md; over by half is worth a look, and never a failure.
-awk '
+[ "$budgets" = true ] && awk '
   NR == FNR { group = $1; if (group == "acceptance") { split($2, part, "."); group = "acceptance " part[4] }; seconds[group] += $3; next }
   /^\| [a-z]/ { n = split($0, cell, "|"); budget = cell[3] + 0; if (budget == 0) next
     names = cell[2]; prefix = ""; if (sub(/^ *acceptance /, "", names)) prefix = "acceptance "
@@ -96,7 +121,13 @@ awk '
 echo "  in all                       $(( $(date +%s) - started )) s, build and checks included"
 
 names=$(awk '$6 > 0 { print $2 }' "$times" | tr '\n' ' ')
-[ -n "$names" ] && echo "Skipped tests in: $names"
+if [ -n "$names" ]; then
+  echo "Skipped tests in: $names"
+  if [ "$allow_skipped" = false ]; then
+    echo "A skipped test fails the long suite. Install its component (docs/contributing/testing.md#components), or pass --allow-skipped."
+    status=1
+  fi
+fi
 awk '{ t += $4; bad += $5; s += $6 } END { printf "%d passed, %d failed, %d skipped\n", t - bad - s, bad, s }' "$times"
 [ "$lint" = failed ] && echo "The linter failed or could not run: see its output above the times."
 rm -f "$times" "$log" "$log.lint"

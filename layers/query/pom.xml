@@ -5,6 +5,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-query</artifactId>
+  <properties>
+    <!-- Every property gets more tries in the long suite, so its part runs all tests, whatever their tags. -->
+    <test.groups></test.groups>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>

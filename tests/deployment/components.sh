@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# components.sh NAME: installs what a deployment test needs into target/components/NAME, once. Needs Debian and root.
+# components.sh NAME: installs what a test needs into target/components/NAME, once. Needs Debian and root, or micromamba.
+# components.sh host: installs the Debian packages that the long suite expects on the machine.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 directory=$PWD/target/components/$1
@@ -8,6 +9,11 @@ debian() {
   dpkg --status "$@" > /dev/null 2>&1 && return
   apt-get update -qq
   apt-get install -y -qq --no-install-recommends "$@"
+}
+
+conda() {
+  cd .. && rmdir "$directory"
+  micromamba create -y -q -p "$directory" -c conda-forge "$@"
 }
 
 # Prints the machine's own Debian mirror.
@@ -21,6 +27,16 @@ unpack() {
   rm "$@"
 }
 
+if [ "$1" = host ]; then
+  debian binutils bzip2 ca-certificates chromium curl git iproute2 maven openssl procps python3-pip python3-venv util-linux
+  exit
+fi
+
+[ ! -e "$directory.installed" ] || exit 0
+mkdir -p "$(dirname "$directory")"
+# Two test JVMs may need the same component, and apt runs only one installation at a time.
+exec 9> "$(dirname "$directory")/lock"
+flock 9
 [ ! -e "$directory.installed" ] || exit 0
 rm -rf "$directory"
 mkdir -p "$directory"
@@ -30,9 +46,7 @@ case $1 in
     debian iproute2 openssl
     python3 -m pip install --quiet --target . pymongo==4.15.3 ;;
   kubernetes)
-    cd .. && rmdir "$directory"
-    micromamba create -y -q -p "$directory" -c conda-forge \
-      kubernetes-helm=4.2.0 kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16 docker-compose=5.5.1 ;;
+    conda kubernetes-helm=4.2.0 kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16 docker-compose=5.5.1 ;;
   base)
     debian buildah debootstrap
     debootstrap --variant=minbase bookworm . "$(mirror)" > /dev/null
@@ -42,8 +56,11 @@ case $1 in
     apt-get download -qq prometheus
     unpack ./*.deb ;;
   seaweedfs)
-    cd .. && rmdir "$directory"
-    micromamba create -y -q -p "$directory" -c conda-forge seaweedfs=4.18 ;;
+    conda seaweedfs=4.18 ;;
+  mongodb)
+    conda mongodb=8.0.23 mongo-tools ;;
+  scanner)
+    conda osv-scanner=2.2.2 ;;
   haproxy)
     debian liblua5.3-0 libopentracing-c-wrapper0
     apt-get download -qq haproxy

@@ -10,6 +10,8 @@
   <properties>
     <debezium.version>3.6.1.Final</debezium.version>
     <spring-data.version>5.2.0</spring-data.version>
+    <!-- Only the long suite builds this module, so its part runs all tests, whatever their tags. -->
+    <test.groups></test.groups>
     <!-- Never shipped. The frameworks' transitive dependencies do not converge. -->
     <enforcer.skip>true</enforcer.skip>
     <forbiddenapis.skip>true</forbiddenapis.skip>

@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class CachedReadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("scaled")
     void everySnapshotReadsItsOwnState(int seed) {
         Random random = new Random(seed);
         NavigableMap<Integer, byte[]> model = new TreeMap<>();

@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +170,7 @@ class ReferencedRecordsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("scaled")
     void randomHistoriesReadAlikeAndLeakNothing(int seed) {
         Random random = new Random(seed);
         long references = 0;

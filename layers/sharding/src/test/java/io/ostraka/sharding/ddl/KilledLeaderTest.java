@@ -35,6 +35,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each change is killed at each of its points (before and after every commit and every command to a shard), and once
  * more at each point of what the next leader does. What comes out is what an undisturbed run gives, or nothing at all.
  */
+@Tag("scaled")
 class KilledLeaderTest {
     private static final int LIVES_ON = 1_000;
 

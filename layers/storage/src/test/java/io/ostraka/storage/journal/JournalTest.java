@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag("scaled")
     void reusedSegmentsReturnExactlyTheUnflushedRecords() throws IOException {
         int records = Boolean.getBoolean("ostraka.long") ? 600 : 200;
         for (int i = 0; i < records; i++) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores to before DDL operations, from a new archive and from one that release d319adfd wrote. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("scaled")
 class UndoDdlTest {
     private static final int DOCUMENTS = 20;
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ class StartAndCloseTest {
     private static final int TIMES = TestSize.of(8, 20);
 
     @Test
+    @Tag("scaled")
     void manyClustersLeaveNothing() throws IOException {
         startAndUse();
         Set<String> threads = platformThreads();

@@ -34,6 +34,7 @@ import org.bson.Document;
 import org.bson.types.MaxKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * client may be told is what MongoDB would tell it; afterwards routers, catalog and shards agree.
  */
 @ExtendWith(SharedCluster.class)
+@Tag("scaled")
 class ChangesAtTheSameTimeTest {
     private static final String DATABASE = "changes";
     private static final List<String> NAMES = List.of("c0", "c1", "c2");

@@ -258,6 +258,7 @@ class InterruptedDdlTest {
 
     @ParameterizedTest
     @MethodSource("outTargets")
+    @Tag("scaled")
     void outDoesNotUndoAChangeOfItsTarget(String target) {
         fill("source", 100, 1);
         fill("c", 1, 1);

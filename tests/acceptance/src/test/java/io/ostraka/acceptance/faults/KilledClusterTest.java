@@ -32,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.bson.Document;
 import org.bson.types.MaxKey;
 import org.bson.types.MinKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class KilledClusterTest {
 
     @Test
     @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("scaled")
     void nothingAcknowledgedIsLost() {
         Random random = new Random(seed);
         ChildProcess cluster = start();

@@ -50,20 +50,15 @@ class LossyMessagesTest {
     Path folder;
 
     @Test
+    @Tag("scaled")
     void nothingIsLostOrDoneTwice() throws IOException {
-        run(TestSize.of(6, 12), seed -> new Chunks(SHARDED, seed));
+        run(TestSize.of(6, 40, 600), seed -> new Chunks(SHARDED, seed));
     }
 
     @Test
     @Tag("long")
-    void norForTenMinutesOfReshardings() throws IOException {
-        run(600, _ -> new Reshardings(SHARDED));
-    }
-
-    @Test
-    @Tag("long")
-    void alsoForTenMinutes() throws IOException {
-        run(600, seed -> new Chunks(SHARDED, seed));
+    void nothingIsLostOrDoneTwiceDuringReshardings() throws IOException {
+        run(TestSize.ofLong(40, 600), _ -> new Reshardings(SHARDED));
     }
 
     private void run(int seconds, LongFunction<Changes> made) throws IOException {

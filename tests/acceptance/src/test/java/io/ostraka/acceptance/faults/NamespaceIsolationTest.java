@@ -33,6 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,9 +42,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs every client command against every kind of namespace, alone and beside a DDL operation, and checks that no other
- * collection changes. The default suite runs a sample. The property {@code ostraka.case} selects cases by a regular expression.
+ * collection changes. Only the full size runs all cases; {@code ostraka.seed} draws the sample of the others. The property
+ * {@code ostraka.case} selects cases by a regular expression.
  */
 @Timeout(value = 3, unit = TimeUnit.HOURS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("scaled")
 class NamespaceIsolationTest {
     private static final String WORK = "work";
     private static final Set<String> INTERNAL = Set.of("admin", "config", "local");
@@ -85,7 +88,7 @@ class NamespaceIsolationTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("ostraka.seed", 1);
+    private final long seed = TestSize.seed("ostraka.seed", 1);
     private final Random random = new Random(seed);
     private final List<String> failures = new ArrayList<>();
     private InspectedDeployment deployment;
@@ -99,11 +102,15 @@ class NamespaceIsolationTest {
             deployment = started;
             client = endpoint == Endpoint.ROUTER ? started.client() : direct;
             createBystanders();
+            System.out.println("ostraka.seed=" + seed);
             List<Case> cases = cases(endpoint);
             Collections.shuffle(cases, random);
             cases.removeIf(each -> !(endpoint + " " + each).matches(System.getProperty("ostraka.case", ".*")));
             cases.stream()
-                    .limit(TestSize.of(endpoint == Endpoint.MEMBER ? 60 : 10, Integer.MAX_VALUE))
+                    .limit(
+                            endpoint == Endpoint.MEMBER
+                                    ? TestSize.of(60, 600, cases.size())
+                                    : TestSize.of(10, 100, cases.size()))
                     .forEach(this::check);
             assertThat(failures).as("seed %d", seed).isEmpty();
         }

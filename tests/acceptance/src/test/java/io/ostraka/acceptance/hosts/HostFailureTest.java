@@ -17,6 +17,7 @@ import io.ostraka.acceptance.histories.UnderFaults;
 import io.ostraka.acceptance.histories.WholeCollection;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,13 +51,7 @@ class HostFailureTest {
     @Test
     @Tag("long")
     void everythingIsThereOnceWhileHostsFailAndChunksMove() {
-        run(90);
-    }
-
-    @Test
-    @Tag("long")
-    void alsoForTenMinutes() {
-        run(600);
+        run(TestSize.ofLong(90, 600));
     }
 
     private void run(int seconds) {

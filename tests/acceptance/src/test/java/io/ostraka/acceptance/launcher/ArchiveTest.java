@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the release archives from a path with a space, in an empty environment. */
 @Timeout(900)
+@Tag("scaled")
 class ArchiveTest {
     @TempDir
     static Path directory;

@@ -22,6 +22,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -152,11 +153,12 @@ class ColocationTest {
     }
 
     @Test
+    @Tag("scaled")
     void theJoinIsRightInTheMiddleOfMoves() {
         shardByRange();
         run(LINES);
         CompletableFuture<Void> moving = CompletableFuture.runAsync(
-                () -> IntStream.range(0, TestSize.of(4, 200))
+                () -> IntStream.range(0, TestSize.of(4, 30, 200))
                         .forEach(i -> run("{moveChunk: '@.orders', find: {_id: 15}, to: 'shard" + (i + 2) % 3 + "'}")),
                 Thread::startVirtualThread);
         while (!moving.isDone()) {

@@ -242,6 +242,7 @@ class IndexesOfShardsTest {
     private static final Set<Integer> EXPECTED = Set.of(26, 27, 85, 86, 96, 117, 276, 370);
 
     @Test
+    @Tag("scaled")
     void allEndAlikeWhileChunksMove() throws Exception {
         long seed = System.nanoTime();
         things.insertMany(IntStream.range(0, 500)

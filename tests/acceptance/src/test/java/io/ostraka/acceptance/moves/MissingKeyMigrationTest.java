@@ -17,10 +17,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A donor forwards writes to documents without a shard key even when they are outside the migrating range. */
+@Tag("scaled")
 class MissingKeyMigrationTest {
     private static final int KEYED = 100;
     private static final int WRITERS = 3;

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.Document;
 import org.bson.types.MaxKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
  * Two routers, one of which makes no move. While chunks are split and moved, one writer inserts, updates and deletes,
  * and full scans go on: by {@code _id}, by another index, and by count.
  */
+@Tag("scaled")
 class MovesUnderWritesTest {
     private static final int STABLE = 4_000;
     private static final int MOVES = TestSize.of(9, 24);

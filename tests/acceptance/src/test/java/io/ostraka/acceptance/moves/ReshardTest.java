@@ -118,6 +118,7 @@ class ReshardTest {
     }
 
     @Test
+    @Tag("scaled")
     void aCollectionGetsAnotherKey(SharedCluster shared) {
         MongoClient client = shared.client();
         MongoCollection<Document> things = spread(client, "reshard", STABLE);
@@ -221,6 +222,7 @@ class ReshardTest {
     }
 
     @Test
+    @Tag("scaled")
     void everyWriteIsThereOnce() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withRouters(2));
                 MongoClient client = MongoClients.create(cluster.connectionString(0));
@@ -297,6 +299,7 @@ class ReshardTest {
     }
 
     @Test
+    @Tag("scaled")
     void anAbortedOneLeavesEverythingAsItWas() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT);
                 MongoClient client = MongoClients.create(cluster.connectionString());
@@ -345,6 +348,7 @@ class ReshardTest {
     }
 
     @Test
+    @Tag("scaled")
     void anIndexIsRefusedOrStays(SharedCluster shared) {
         MongoClient client = shared.client();
         MongoCollection<Document> things = spread(client, "indexed", 2 * STABLE);

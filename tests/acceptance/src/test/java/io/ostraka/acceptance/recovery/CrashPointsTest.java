@@ -16,6 +16,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.CuttingProxy;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
@@ -25,8 +26,10 @@ import io.ostraka.storage.StorageResources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,16 +75,27 @@ class CrashPointsTest {
                 .isPresent();
     }
 
+    /** Lists the steps in a run without a crash. Only the full size then crashes at all of them. */
     @Tag("long")
     @ParameterizedTest
     @EnumSource
     void everyDurableStepSurvivesACrash(Scenario scenario) throws Exception {
         assumeTrue(scenario.name().matches(System.getProperty("crash.scenario", ".*")));
         Set<String> covered = ConcurrentHashMap.newKeySet();
+        run(scenario, step -> {
+            covered.add(step);
+            return false;
+        });
+        assertThat(covered).hasSizeGreaterThan(3);
+
+        long seed = TestSize.seed("ostraka.seed", 1);
+        System.out.println("ostraka.seed=" + seed + ", " + covered.size() + " steps");
+        List<String> steps = new ArrayList<>(covered.stream().sorted().toList());
+        Collections.shuffle(steps, new Random(seed));
+        steps.stream().limit(TestSize.ofLong(2, steps.size())).forEach(covered::remove);
         for (var step = run(scenario, covered::add); step.isPresent(); step = run(scenario, covered::add)) {
             System.out.println(scenario + " recovered from " + step.get());
         }
-        assertThat(covered).hasSizeGreaterThan(3);
     }
 
     private Optional<String> run(Scenario scenario, Predicate<String> crashesAt) throws Exception {

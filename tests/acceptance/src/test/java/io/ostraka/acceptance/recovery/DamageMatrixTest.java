@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Damages every file and directory of a stopped member in every way. It has all its data, or names the file. */
 class DamageMatrixTest {
-    private static final long SEED = 37;
+    private static final long SEED = TestSize.seed("ostraka.seed", 37);
 
     @TempDir
     Path root;
@@ -61,6 +61,7 @@ class DamageMatrixTest {
 
     @ParameterizedTest
     @CsvSource({"false, true", "true, false"})
+    @Tag("scaled")
     void dataIsCompleteOrTheErrorNamesTheFile(boolean raft, boolean crashed) throws IOException {
         Path image = image(raft, crashed);
         List<Case> cases = new ArrayList<>();
@@ -68,9 +69,10 @@ class DamageMatrixTest {
             Stream.of(Damage.values()).forEach(damage -> cases.add(new Case(entry, damage)));
         }
         assertThat(cases).hasSizeGreaterThan(200);
+        System.out.println("ostraka.seed=" + SEED);
         Collections.shuffle(cases, new Random(SEED));
         SoftAssertions all = new SoftAssertions();
-        for (Case each : cases.subList(0, TestSize.of(raft ? 5 : 12, cases.size()))) {
+        for (Case each : cases.subList(0, TestSize.of(raft ? 5 : 12, raft ? 20 : 60, cases.size()))) {
             Path directory = copy(image, root.resolve("damaged"));
             if (apply(each, directory)) {
                 try {

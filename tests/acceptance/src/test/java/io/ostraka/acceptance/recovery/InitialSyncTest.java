@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -29,7 +30,7 @@ class InitialSyncTest {
 
     @Test
     void completesUnderWritesWithOneTransfer() throws Exception {
-        int megabytes = Integer.getInteger("sync.megabytes", 10_240);
+        int megabytes = Integer.getInteger("sync.megabytes", TestSize.ofLong(1_024, 10_240));
         try (Mongod loader = new Mongod(root.resolve("a"), "--oplogSize", "64").start("-XX:TieredStopAtLevel=4")) {
             for (int i = 0; i < megabytes; i++) {
                 insertMegabyte(loader.client());

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.bson.types.Binary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -88,6 +89,7 @@ class SizeBoundariesTest {
     }
 
     @Test
+    @Tag("scaled")
     void batchesOfAnyLengthAreComplete(SharedCluster cluster) {
         MongoCollection<Document> documents =
                 cluster.client().getDatabase("batchSizes").getCollection("c");

@@ -16,6 +16,7 @@ import io.ostraka.acceptance.histories.UnderFaults;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,25 +41,14 @@ class FailoverTest {
 
     @Test
     @Tag("long")
-    void nothingAcknowledgedIsLostInAMinuteOfFaults() {
-        directly(60);
+    void nothingAcknowledgedIsLost() {
+        directly(TestSize.ofLong(60, 600));
     }
 
     @Test
-    void norThroughARouter() throws IOException {
-        throughARouter(8);
-    }
-
-    @Test
-    @Tag("long")
-    void norInTenMinutes() {
-        directly(600);
-    }
-
-    @Test
-    @Tag("long")
-    void norInTenMinutesThroughARouter() throws IOException {
-        throughARouter(600);
+    @Tag("scaled")
+    void nothingAcknowledgedThroughARouterIsLost() throws IOException {
+        throughARouter(TestSize.of(8, 60, 600));
     }
 
     private void directly(int seconds) {

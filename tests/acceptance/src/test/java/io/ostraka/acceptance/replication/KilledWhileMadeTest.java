@@ -7,7 +7,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.acceptance.support.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -155,6 +154,6 @@ class KilledWhileMadeTest {
     }
 
     static Stream<String> files() {
-        return Stream.of("raft-meta", "votes", "log_inprogress").limit(TestSize.of(1, 3));
+        return Stream.of("raft-meta", "votes", "log_inprogress");
     }
 }

@@ -6,7 +6,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ class StoppedPrimaryTest {
                                 threads))
                         .toList();
                 try {
-                    for (int round = 0; round < TestSize.of(2, 4); round++) {
+                    for (int round = 0; round < 4; round++) {
                         int before = written.get();
                         Awaiting.await(() -> written.get() > before + 2 * WRITERS
                                 || writers.stream().anyMatch(CompletableFuture::isDone));

@@ -27,6 +27,7 @@ class SearchMovementTest {
     Path directory;
 
     @Test
+    @Tag("scaled")
     void resultsStayCompleteWhileDataMoves() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
@@ -34,7 +35,7 @@ class SearchMovementTest {
             admin.run("{balancerStop: 1}");
             admin.run("{enableSharding: 'd', primaryShard: 'shard0'}");
             Corpus corpus = new Corpus(client.getDatabase("d").getCollection("c"));
-            corpus.insert(TestSize.of(600, 20_000));
+            corpus.insert(TestSize.of(600, 4_000, 20_000));
             corpus.createIndexes();
             admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
             for (String command : List.of(

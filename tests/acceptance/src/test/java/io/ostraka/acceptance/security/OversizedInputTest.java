@@ -42,12 +42,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Sends oversized, nested and repeated input to a member and a router with 512 MB heaps. The default suite sends a sample,
+ * Sends oversized, nested and repeated input to a member and a router with 512 MB heaps. Except at full size it sends a sample,
  * chosen by {@code ostraka.input.seed}. {@code ostraka.input.commands} selects commands by a regular expression.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 class OversizedInputTest extends SmallServersFixture {
-    private static final long SEED = Long.getLong("ostraka.input.seed", 1);
+    private static final long SEED = TestSize.seed("ostraka.input.seed", 1);
     private static final int SMALL = 60_000;
     private static final int LARGEST = 15_000_000;
     private static final Pattern TOO_LARGE = Pattern.compile("needs about (\\d+) bytes, but the limit is (\\d+)");
@@ -58,8 +58,10 @@ class OversizedInputTest extends SmallServersFixture {
 
     @ParameterizedTest
     @MethodSource("hosts")
+    @Tag("scaled")
     void everyFieldOfEveryCommandGetsAReply(String host) throws IOException {
         CommandFields fields = new CommandFields();
+        System.out.println("ostraka.input.seed=" + SEED);
         Random random = new Random(SEED);
         List<String> failures = new ArrayList<>();
         Set<String> commands;
@@ -74,7 +76,7 @@ class OversizedInputTest extends SmallServersFixture {
                     try (WireClient client = new WireClient(host, user)) {
                         for (CommandFields.Target target : fields.of(name, client)) {
                             for (Distortion distortion : Distortion.values()) {
-                                if (random.nextInt(TestSize.of(500, 1)) == 0) {
+                                if (random.nextInt(TestSize.of(500, 100, 1)) == 0) {
                                     distort(
                                             client,
                                             target,

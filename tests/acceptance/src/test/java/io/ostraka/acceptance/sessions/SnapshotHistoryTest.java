@@ -21,6 +21,7 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class SnapshotHistoryTest {
     Path directory;
 
     @Test
+    @Tag("scaled")
     void everyPastStateSurvivesLaterWritesDropsAndARestart() {
         Random random = new Random(38);
         Map<BsonTimestamp, List<BsonValue>> answers = new LinkedHashMap<>();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,7 @@ class ReshardingFailoverTest {
     private int collections;
 
     @Test
+    @Tag("scaled")
     void everyWriteSurvivesBothSwitches() {
         List<Fault> faults = new ArrayList<>();
         for (int role = 0; role <= ROUTER; role++) {

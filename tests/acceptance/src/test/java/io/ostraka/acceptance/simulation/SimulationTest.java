@@ -57,6 +57,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
     void whatIsAcknowledgedIsThereOnce() throws IOException {
         run(WORLDS, this::write);
     }
@@ -71,6 +72,7 @@ class SimulationTest {
     /** The same in a few lives, each of which once ended with something lost or left. */
     @ParameterizedTest
     @MethodSource("regressionSeeds")
+    @Tag("scaled")
     void changesOfACollectionLeaveNothingBehind(long seed) {
         live(seed, Mutant.NONE, this::change);
         assertThat(lives).hasValue(LIVES);
@@ -96,11 +98,13 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
     void transactionsAcrossShardsAreAtomicAndIsolated() throws IOException {
         runTransactions(Integer.getInteger("simulation.worlds", TestSize.of(1, 1, 2)));
     }
 
     @Test
+    @Tag("scaled")
     void aSeedReplaysExactly() {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
@@ -129,6 +133,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
     void aGlobalIndexStaysExact() throws IOException {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
@@ -139,6 +144,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
     void concurrentMigrationsLoseNothing() throws IOException {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
@@ -158,6 +164,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
     void aParticipantThatAbortsWithoutADecisionIsDetected() throws IOException {
         shards = 3;
         assertThat(firstFailure(WORLDS_OF_A_MUTANT, Mutant.ABORTS_PREPARED, this::transact)
@@ -201,6 +208,7 @@ class SimulationTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE", "ABORTS_PREPARED", "FOLLOWS_FROM_A_NEW_TIME"})
+    @Tag("scaled")
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);
         System.out.println(mutant + ": " + lives + " lives, then " + failure.map(Throwable::getMessage));

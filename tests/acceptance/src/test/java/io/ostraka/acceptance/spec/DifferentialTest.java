@@ -12,6 +12,7 @@ import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ class DifferentialTest {
     @Test
     @Tag("long")
     void answersAlikeForLong(SharedCluster shared) {
-        run(shared, first(), 200, 200);
+        run(shared, first(), TestSize.ofLong(12, 200), 200);
     }
 
     /** {@code -Ddifferential.seed} lives a failure again. */

@@ -23,7 +23,7 @@ class TidyTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]+))?\\)");
     private static final Pattern PAGE_PATH = Pattern.compile("(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
 
-    private static List<Path> sources() throws IOException {
+    static List<Path> sources() throws IOException {
         return files(ROOT, ".java");
     }
 

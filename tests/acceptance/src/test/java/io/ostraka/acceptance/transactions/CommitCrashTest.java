@@ -139,6 +139,7 @@ class CommitCrashTest {
     }
 
     @Test
+    @Tag("scaled")
     void aRestartedCoordinatorAbortsOrFinishesItsCommits() {
         ThreeShards data = ThreeShards.create(direct.getLast().client());
         BsonTimestamp start = data.admin("{ping: 1}").get("operationTime", BsonTimestamp.class);

@@ -32,6 +32,7 @@ import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The guarantees of docs/concepts/consistency.md. */
 @Timeout(120)
+@Tag("scaled")
 class ConsistencyTest {
     private SkewedCluster cluster;
     private MongoClient client;

@@ -307,6 +307,7 @@ class GlobalIndexTest {
 
     /** An unsharded collection with the same indexes is the model. */
     @Test
+    @Tag("scaled")
     void randomWritesAndLookupsMatchAnUnshardedCollection() {
         Random random = new Random(Long.getLong("ostraka.seed", 1));
         String indexes =
@@ -329,7 +330,7 @@ class GlobalIndexTest {
                 "{count: '#', query: {c: ANY, b: 1}, collation: {locale: 'en', strength: 2}}",
                 "{count: '#', query: {u: ANY}, collation: {locale: 'en', strength: 2}}");
         AtomicInteger ids = new AtomicInteger(1);
-        for (int round = 0; round < TestSize.of(200, 5_000); round++) {
+        for (int round = 0; round < TestSize.of(200, 1_500, 5_000); round++) {
             String command = Pattern.compile("BOOL|NEW|OLD|KEY|ANY|BIT")
                     .matcher(commands.get(random.nextInt(commands.size())))
                     .replaceAll(match -> String.valueOf((Object)
