@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.Check;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
@@ -114,8 +115,17 @@ public final class KeyIndex {
         }
     }
 
+    /**
+     * Whether {@link #estimatedShare} applies. A time series mixes loose rows with sealed ones, which are many times smaller and are
+     * stored under other keys.
+     */
+    boolean hasEstimates() {
+        return !collection.isTimeSeries();
+    }
+
     /** Estimates the fraction of the documents that are in a range, from the sizes of the index's blocks. */
     double estimatedShare(Engine engine, KeyRange range) {
+        Check.that(hasEstimates(), "only an index without sealed blocks is estimated");
         IndexStore store = index.store();
         long part = engine.estimatedBytes(store.family(), store.from(range.min()), store.from(range.max()));
         return (double) part / Math.max(1, engine.estimatedBytes(store.family(), store.start(), store.end()));

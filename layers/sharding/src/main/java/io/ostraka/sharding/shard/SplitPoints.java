@@ -90,7 +90,8 @@ record SplitPoints(
             return bytes;
         }
         long mean = Math.max(1, totals.bytes() / totals.documents());
-        boolean counts = !index.get().isImplicit() || entry.isTimeSeries() || totals.bytes() <= MAX_COUNTED_BYTES;
+        boolean counts =
+                !index.get().isImplicit() || !index.get().hasEstimates() || totals.bytes() <= MAX_COUNTED_BYTES;
         for (int i = 0; i < bytes.length; i++) {
             int position = i;
             boolean unused = index.get().walk(view, ranges.get(i), Optional.empty(), (_, _) -> {

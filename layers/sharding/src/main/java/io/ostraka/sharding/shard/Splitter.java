@@ -398,6 +398,7 @@ public final class Splitter implements AutoCloseable {
             return view.find(table.namespace())
                     .filter(entry -> view.totals(entry).documents() >= MIN_ESTIMATED_DOCUMENTS)
                     .flatMap(entry -> KeyIndex.of(entry, table.key())
+                            .filter(KeyIndex::hasEstimates)
                             .map(index -> index.estimatedShare(engine, chunk.range())
                                     * view.totals(entry).bytes()))
                     .filter(bytes -> bytes < known.chunkBytes())

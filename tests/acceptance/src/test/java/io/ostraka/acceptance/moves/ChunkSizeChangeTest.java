@@ -9,7 +9,9 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bson.BsonDateTime;
 import org.bson.Document;
 import org.bson.types.MinKey;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,28 @@ class ChunkSizeChangeTest {
         admin.run("{configureCollectionBalancing: 'raised.c', chunkSize: 64}");
         Awaiting.await(() -> !admin.chunks("raised.c").getFirst().containsKey("jumbo"));
         shared.client().getDatabase("raised").drop();
+    }
+
+    /** The splitter estimates other collections of this size, instead of scanning them. */
+    @Test
+    void aSealedTimeSeriesIsSplit(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        admin.run("{enableSharding: 'sealedSplit', primaryShard: 'shard0'}");
+        var database = shared.client().getDatabase("sealedSplit");
+        database.runCommand(Document.parse("{create: 'c', timeseries: {timeField: 't', metaField: 'k'}}"));
+        database.getCollection("c")
+                .insertMany(IntStream.range(0, 20_000)
+                        .mapToObj(i -> new Document("k", i % 20)
+                                .append("t", new BsonDateTime(i))
+                                .append("text", "x".repeat(500)))
+                        .toList());
+        admin.run("{shardCollection: 'sealedSplit.c', key: {k: 1}}");
+        try (MongoClient shard = MongoClients.create(shared.cluster().shardConnectionString(0))) {
+            shard.getDatabase("sealedSplit").runCommand(new Document("compact", "c"));
+        }
+        admin.run("{configureCollectionBalancing: 'sealedSplit.c', chunkSize: 8}");
+        Awaiting.await(() -> admin.chunks("sealedSplit.c").size() > 1);
+        database.drop();
     }
 
     private static void insertTwoMegabytes(MongoClient client, String database, String collection) {
