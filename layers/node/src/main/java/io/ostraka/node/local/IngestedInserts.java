@@ -8,6 +8,9 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.PostImage;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.RecordStore;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,14 +40,21 @@ final class IngestedInserts {
                 row.before());
     }
 
-    /** A shard key update gives a document another record. */
+    /**
+     * The entry's record ID is only a hint. A shard key update gives a document another record, and a shard that drops a collection
+     * and receives it again reuses the numbers under the same UUID. The record cache must not be asked for such an ID.
+     */
     private static Optional<RawDocument> find(OplogRow.Header insert, CollectionEntry collection, View view) {
-        return view.document(collection, insert.recordId().orElseThrow()).or(() -> {
-            KeyString id = collection
-                    .collation()
-                    .key(insert.documentKey().orElseThrow().find("_id"));
-            return Lookup.all(view, collection, id).stream().findFirst().map(Lookup.Found::document);
-        });
+        KeyString id = idOf(insert.documentKey().orElseThrow(), collection);
+        byte[] key = new RecordStore(collection.ident()).key(insert.recordId().orElseThrow());
+        return Optional.ofNullable(view.store().stored(Family.RECORDS, key))
+                .map(RawDocument::of)
+                .filter(document -> Arrays.equals(idOf(document, collection).bytes(), id.bytes()))
+                .or(() -> Lookup.all(view, collection, id).stream().findFirst().map(Lookup.Found::document));
+    }
+
+    private static KeyString idOf(RawDocument document, CollectionEntry collection) {
+        return collection.collation().key(document.find("_id"));
     }
 
     private static OplogRow.Header deleted(OplogRow.Header insert) {

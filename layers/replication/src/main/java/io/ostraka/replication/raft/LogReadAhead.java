@@ -89,8 +89,9 @@ final class LogReadAhead implements AutoCloseable {
                 var data = entry.getStateMachineLogEntry().getLogData();
                 bytes += data.size();
                 RaftEntry part = RaftEntry.decode(data.asReadOnlyByteBuffer());
-                // A larger batch is not worth a second copy on the heap.
-                if (part.parts() <= ROUNDS_AHEAD) {
+                // An entry that was proposed in another term is void. A larger batch is not worth a second copy on the
+                // heap.
+                if (part.term() == entry.getTerm() && part.parts() <= ROUNDS_AHEAD) {
                     partial.reached(entry.getTerm());
                     partial.take(part).map(RaftEntry::proposals).ifPresent(proposals::addAll);
                 }

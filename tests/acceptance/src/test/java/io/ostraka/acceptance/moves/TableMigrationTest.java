@@ -55,7 +55,11 @@ class TableMigrationTest {
     /** The collection is named after its layout. */
     private MongoCollection<Document> load(String layout) {
         admin.run(format("{shardCollection: 'd.%s', key: {k: 1}, layout: '%s'}", layout, layout));
-        MongoCollection<Document> collection = client.getDatabase("d").getCollection(layout);
+        return fill(layout);
+    }
+
+    private MongoCollection<Document> fill(String name) {
+        MongoCollection<Document> collection = client.getDatabase("d").getCollection(name);
         collection.createIndex(new Document("tags", 1));
         collection.insertMany(IntStream.range(0, DOCUMENTS)
                 .mapToObj(id -> new Document("_id", id)
@@ -119,6 +123,38 @@ class TableMigrationTest {
                         .hasSize(DOCUMENTS - 7)
                         .isEqualTo(contents(collection));
             }
+        }
+    }
+
+    /** The recipient's second copy has the UUID of the first, and other documents under the same record numbers. */
+    @Test
+    void theOplogEntriesOfADroppedCopyLeaveTheNextCopyIntact() {
+        start(1);
+        List<MongoCollection<Document>> collections = new ArrayList<>();
+        for (String options :
+                List.of("{create: 'c', clusteredIndex: {key: {_id: 1}, unique: true}}", "{create: 'i'}")) {
+            client.getDatabase("d").runCommand(Document.parse(options));
+            collections.add(fill(Document.parse(options).getString("create")));
+        }
+        admin.run("{movePrimary: 'd', to: 'recipient'}");
+        admin.run("{movePrimary: 'd', to: 'donor'}");
+        collections.forEach(collection -> collection.deleteOne(Filters.eq(0)));
+        admin.run("{movePrimary: 'd', to: 'recipient'}");
+
+        try (MongoClient shard =
+                ClusterByHand.direct(cluster.members("recipient").getFirst())) {
+            assertThat(shard.getDatabase("local")
+                            .getCollection("oplog.rs")
+                            .find(Document.parse("{op: 'i', ns: {$in: ['d.c', 'd.i']}}"))
+                            .into(new ArrayList<>()))
+                    .hasSizeGreaterThan(2 * DOCUMENTS)
+                    .allSatisfy(
+                            entry -> assertThat(entry.get("o", Document.class).get("_id"))
+                                    .isEqualTo(entry.get("o2", Document.class).get("_id")));
+        }
+        for (MongoCollection<Document> collection : collections) {
+            assertThat(collection.find(Filters.gte("tags", 0)).into(new ArrayList<>()))
+                    .hasSize(DOCUMENTS - 1);
         }
     }
 
