@@ -162,6 +162,7 @@
           <version>3.5.4</version>
           <configuration>
             <argLine>${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
+            <systemPropertyVariables><ostraka.checked>true</ostraka.checked></systemPropertyVariables>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import java.util.ArrayList;
@@ -85,11 +86,24 @@ public final class ReadView implements AutoCloseable {
         int ident = Keys.getInt(key, 0);
         long number = RecordId.numberAtEnd(key);
         byte[] value = cache().get(ident, number, sequence);
-        if (value == null) {
-            value = stored(family, key);
+        if (value != null) {
+            checkCached(key, value);
+            return RecordRing.isAbsent(value) ? null : value;
+        }
+        value = stored(family, key);
+        // The cache knows a record only by its number, which can exist under another order key.
+        if (value != null || RecordId.lengthAtEnd(key) == RecordId.NUMBER_SIZE) {
             cache().fill(ident, number, sequence, value);
         }
-        return RecordRing.isAbsent(value) ? null : value;
+        return value;
+    }
+
+    /** In checked mode, compares a sample of the record cache's answers with the store. */
+    public void checkCached(byte[] key, byte[] answer) {
+        if (CheckedMode.samples(RecordId.numberAtEnd(key) + sequence)) {
+            StoreChecks.checkAnswer(
+                    "the record cache", key, RecordRing.isAbsent(answer) ? null : answer, stored(Family.RECORDS, key));
+        }
     }
 
     /** Returns the record with a number if it is cached, or null. */
@@ -229,6 +243,11 @@ public final class ReadView implements AutoCloseable {
      */
     Rows near(Family family, int number) {
         return layered(physicalRanges(family, number), family, Keys.ofInt(number), Keys.ofInt(number + 1), false);
+    }
+
+    /** Opens an iterator that shares no state with earlier reads. The caller must close it before this view can close. */
+    Walk openUnpooled(Family family, byte[] to) {
+        return Walk.below(database, engine.handle(family), to, shared.snapshot, false);
     }
 
     private synchronized SnapshotRows again(IdleWalks.Place place) {

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
 import java.util.Arrays;
 import java.util.List;
@@ -94,6 +95,9 @@ public final class RecordFetcher {
             return store.get(view, id);
         }
         byte[] cached = view.cachedRecord(store.ident(), id.number());
+        if (CheckedMode.ENABLED && cached != null) {
+            view.checkCached(store.key(id), cached);
+        }
         return cached != null
                 ? cached
                 : view.values().read(buffer -> source.read(store.key(id), buffer, cachesBlocks(id)));

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,9 @@ public final class RecordScan implements AutoCloseable {
                 break;
             }
             position = RecordId.of(position.number() + 1);
+            if (CheckedMode.ENABLED) {
+                view.checkCached(store.key(position), value);
+            }
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
                 misses = Math.max(0, Math.min(misses, LONG_MISS) - PROBE_INTERVAL);

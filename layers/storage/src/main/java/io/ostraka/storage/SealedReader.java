@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.storage.column.Block;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
@@ -32,9 +33,17 @@ final class SealedReader {
             int clearEnd = at.row() < at.clearEnd() ? at.clearEnd() : findClearEnd(family, block, at.row());
             next = new Position(at.block(), at.row() + 1, clearEnd);
             if (at.row() < clearEnd) {
-                return block.value(at.row());
+                byte[] value = block.value(at.row());
+                if (CheckedMode.samples(at.row() + view.sequence())) {
+                    StoreChecks.checkAnswer("the open block", key, value, new SealedReader(view).lookUp(family, key));
+                }
+                return value;
             }
         }
+        return lookUp(family, key);
+    }
+
+    private byte @Nullable [] lookUp(Family family, byte[] key) {
         byte[] loose = view.physical(family, key);
         if (loose != null) {
             return SealedIdents.isDeletionMarker(loose) ? null : loose;

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.time.Clock;
 import java.util.Arrays;
 import java.util.Objects;
@@ -54,8 +55,32 @@ final class SnapshotRows implements Rows {
                 : null;
     }
 
-    /** Seeks the iterator, skipping known tombstones. Timing affects only what is remembered, never the result. */
     private void position(byte[] target, boolean backwards) {
+        seekPastTombstones(target, backwards);
+        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(target) + view.sequence())) {
+            checkPosition(target, backwards);
+        }
+    }
+
+    /** Repeats a seek without the remembered empty ranges, the iterator pool and the Bloom filter. */
+    private void checkPosition(byte[] target, boolean backwards) {
+        try (Walk fresh = view.openUnpooled(family, to)) {
+            if (backwards) {
+                fresh.iterator().seekForPrev(target);
+            } else {
+                fresh.iterator().seek(target);
+            }
+            StoreChecks.checkAnswer("an iterator", target, keyInRange(iterator), keyInRange(fresh.iterator()));
+        }
+    }
+
+    private byte @Nullable [] keyInRange(RocksIterator positioned) {
+        byte[] found = positioned.isValid() ? positioned.key() : null;
+        return found != null && !Keys.precedes(found, from, false) && Keys.precedes(found, to, false) ? found : null;
+    }
+
+    /** Seeks the iterator, skipping known tombstones. Timing affects only what is remembered, never the result. */
+    private void seekPastTombstones(byte[] target, boolean backwards) {
         if (emptyRanges == null
                 || !emptyRanges.hasTombstones(Keys.getInt(from, 0))
                 || Arrays.compareUnsigned(target, to) > 0) {

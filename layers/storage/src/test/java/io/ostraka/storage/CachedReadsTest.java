@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.key.RecordId;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +130,43 @@ class CachedReadsTest {
                 }
             } while (!writer.isDone());
             writer.join();
+        }
+    }
+
+    @Test
+    void aMissUnderAnotherOrderKeyDoesNotHideARecord() {
+        RecordId live = RecordId.of(new byte[] {2}, 1);
+        try (StorageResources resources = StorageResources.open(StorageLimits.forCache(8 << 20))) {
+            store(resources, live);
+            try (Engine engine = Engine.open(directory, resources);
+                    ReadView view = engine.read()) {
+                assertThat(RECORDS.get(view, RecordId.of(new byte[] {1}, 1))).isNull();
+                assertThat(RECORDS.get(view, live)).containsExactly(1);
+            }
+        }
+    }
+
+    @Test
+    void checkedModeDetectsRecordsThatAreCachedAsAbsent() {
+        List<RecordId> ids =
+                LongStream.rangeClosed(1, 64).mapToObj(RecordId::of).toList();
+        try (StorageResources resources = StorageResources.open(StorageLimits.forCache(8 << 20))) {
+            store(resources, ids.toArray(RecordId[]::new));
+            try (Engine engine = Engine.open(directory, resources);
+                    ReadView view = engine.read()) {
+                ids.forEach(id -> view.cache().fill(RECORDS.ident(), id.number(), view.sequence(), null));
+                assertThatThrownBy(() -> ids.forEach(id -> RECORDS.get(view, id)))
+                        .hasMessageStartingWith("Checked mode: the record cache has nothing");
+            }
+        }
+    }
+
+    /** Closes the store again, so that the records are not cached. */
+    private void store(StorageResources resources, RecordId... ids) {
+        try (Engine engine = Engine.open(directory, resources);
+                Batch batch = engine.batch()) {
+            Arrays.stream(ids).forEach(id -> RECORDS.put(batch, id, new byte[] {1}));
+            var _ = engine.write(batch);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.HybridClock;
@@ -164,6 +165,11 @@ public final class StateMachine implements ReplicatedState {
             oplogBytes += applier.oplogBytes();
             publish(log.commit(batch));
             applier.prepared().publish();
+            if (CheckedMode.ENABLED) {
+                try (ReadView written = engine.read()) {
+                    new BatchCheck(snapshot, written).run(applier.proposals(), after, stored.counters());
+                }
+            }
             applier.proposals().forEach(proposal -> statistics.observe(proposal, after.catalog()));
             return applier.times();
         } catch (RuntimeException | Error e) {

@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
@@ -16,8 +17,10 @@ import io.ostraka.storage.RecordTable;
 import io.ostraka.storage.Seal;
 import io.ostraka.storage.StoredKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -184,6 +187,9 @@ final class VersionedBatch {
 
     void putEntry(Change.PutEntry put) {
         byte[] key = new IndexStore(put.index()).key(put.key().bytes(), put.id());
+        if (put.exact()) {
+            checkEntry(key, null);
+        }
         if (entryNeedsUndo(put.index(), put.id())) {
             undo.add(
                     Family.INDEX,
@@ -197,6 +203,9 @@ final class VersionedBatch {
 
     void deleteEntry(Change.DeleteEntry delete) {
         byte[] key = new IndexStore(delete.index()).key(delete.key().bytes(), delete.id());
+        if (delete.exact()) {
+            checkEntry(key, delete.key().typeBits());
+        }
         if (entryNeedsUndo(delete.index(), delete.id())) {
             undo.add(
                     Family.INDEX,
@@ -206,6 +215,18 @@ final class VersionedBatch {
                     null);
         }
         batch.delete(store, Family.INDEX, key);
+    }
+
+    /** In checked mode, compares a sample of the values that undo records assume with the stored ones. */
+    private void checkEntry(byte[] key, byte @Nullable [] assumed) {
+        if (CheckedMode.samples(appliedTime + RecordId.numberAtEnd(key))
+                && !Arrays.equals(assumed, batch.get(store, Family.INDEX, key))) {
+            CheckedMode.that(
+                    false,
+                    "the index entry %s is %s",
+                    HexFormat.of().formatHex(key),
+                    assumed == null ? "added twice" : "deleted, but was not stored with these type bits");
+        }
     }
 
     /**

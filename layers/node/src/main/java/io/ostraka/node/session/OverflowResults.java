@@ -1,6 +1,7 @@
 package io.ostraka.node.session;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.PartIndexCache;
@@ -31,6 +32,14 @@ final class OverflowResults {
         this.views = views;
         this.record = record;
         List<Span> spans = record.parts() == 0 ? List.of() : cache.get(record);
+        if (CheckedMode.ENABLED && !spans.isEmpty()) {
+            int part = Math.min(spans.size(), record.parts()) - 1;
+            CheckedMode.that(
+                    spans.get(part).equals(span(read(part))),
+                    "part %d of a session's results does not span the cached statements %s",
+                    part,
+                    spans.get(part));
+        }
         if (spans.size() < record.parts()) {
             spans = new ArrayList<>(spans);
             while (spans.size() < record.parts()) {

@@ -8,6 +8,7 @@ import static io.ostraka.node.write.ReservedCollections.TRANSACTION_PARTS;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
@@ -113,8 +114,11 @@ public final class SessionWriter {
         boolean held = false;
         try {
             CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
-            Optional<SessionCache.Stored> stored =
-                    term.sessions().take(lsid).or(() -> stored(present.get(), collection, lsid));
+            Optional<SessionCache.Stored> cached = term.sessions().take(lsid);
+            if (cached.isPresent() && CheckedMode.samples(number)) {
+                checkCached(term, cached.get(), stored(collection, lsid));
+            }
+            Optional<SessionCache.Stored> stored = cached.or(() -> stored(present.get(), collection, lsid));
             SessionRecord record = stored.map(SessionCache.Stored::record)
                     .filter(found -> found.number() >= number)
                     .orElseGet(() -> SessionRecord.fresh(lsid, number));
@@ -180,6 +184,18 @@ public final class SessionWriter {
                 new CollectionWriter(parts).createImplicitly(namespace, own);
             }
         }
+    }
+
+    /** After a stepdown, the next primary may have changed the record. */
+    private static void checkCached(Term term, SessionCache.Stored cached, Optional<SessionCache.Stored> stored) {
+        boolean equal = stored.filter(
+                        found -> found.id().equals(cached.id()) && found.raw().equals(cached.raw()))
+                .isPresent();
+        CheckedMode.that(
+                equal || term.leadership().isOver(),
+                "the session cache has %s, but the store has %s",
+                cached.raw(),
+                stored.map(SessionCache.Stored::raw));
     }
 
     private Optional<SessionCache.Stored> stored(CollectionEntry collection, RawDocument lsid) {

@@ -2,6 +2,7 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
@@ -9,6 +10,7 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.storage.KeyLookup;
+import io.ostraka.storage.RecordStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -115,10 +117,16 @@ public final class Lookup {
         if (order.isEmpty()) {
             return view.document(collection, numbered).map(document -> new Found(numbered, document));
         }
-        return Optional.ofNullable(view.store().cachedRecord(collection.ident(), numbered.number()))
-                .map(RawDocument::of)
-                .map(document ->
-                        new Found(RecordId.of(order.get().keyOf(document).bytes(), numbered.number()), document));
+        byte[] cached = view.store().cachedRecord(collection.ident(), numbered.number());
+        if (cached == null) {
+            return Optional.empty();
+        }
+        RawDocument document = RawDocument.of(cached);
+        RecordId id = RecordId.of(order.get().keyOf(document).bytes(), numbered.number());
+        if (CheckedMode.ENABLED) {
+            view.store().checkCached(new RecordStore(collection.ident()).key(id), cached);
+        }
+        return Optional.of(new Found(id, document));
     }
 
     private static boolean isOf(RawDocument document, KeyString id) {

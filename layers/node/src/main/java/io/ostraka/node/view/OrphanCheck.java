@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.IndexEntry;
@@ -30,20 +31,31 @@ final class OrphanCheck {
         int slot = collection.ident() % confirmed.length();
         Confirmed known = confirmed.get(slot);
         if (known != null && known.ident() == collection.ident() && known.ownership() == ownership) {
-            return Long.compareUnsigned(known.time(), view.time()) <= 0;
-        }
-        Optional<IndexEntry> index =
-                KeyWalk.supporting(collection, ownership.key()).filter(IndexEntry::hasCurrentKeys);
-        if (index.isEmpty()) {
-            return false;
-        }
-        try (IndexRangeScan scan = new IndexRangeScan(view, index.get(), gaps(ownership), false, false)) {
-            if (scan.next() != null) {
-                return false;
+            boolean applies = Long.compareUnsigned(known.time(), view.time()) <= 0;
+            if (applies && CheckedMode.samples(view.time())) {
+                CheckedMode.that(
+                        !findsOrphan(view, collection, ownership).orElse(false),
+                        "%s has orphans, but its orphan counter is 0",
+                        collection.namespace());
             }
+            return applies;
+        }
+        if (findsOrphan(view, collection, ownership).orElse(true)) {
+            return false;
         }
         confirmed.set(slot, new Confirmed(collection.ident(), ownership, view.time()));
         return true;
+    }
+
+    /** Returns empty if there is no index to consult. */
+    private static Optional<Boolean> findsOrphan(View view, ReadableCollection collection, Ownership ownership) {
+        return KeyWalk.supporting(collection, ownership.key())
+                .filter(IndexEntry::hasCurrentKeys)
+                .map(index -> {
+                    try (IndexRangeScan scan = new IndexRangeScan(view, index, gaps(ownership), false, false)) {
+                        return scan.next() != null;
+                    }
+                });
     }
 
     private static List<IndexKeyRange> gaps(Ownership ownership) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The times that a batch's writers, snapshot reads and restores get. */
 class BatchTimesTest {
+    private static final RawDocument DOCUMENT = new RawBuilder().put("_id", 1).build();
     private static final UUID INCARNATION = new UUID(1, 1);
     private static final CollectionEntry COLLECTION =
             CollectionEntry.fresh(1, 2, new Namespace("d", "c"), new UUID(0, 2), new BsonDocument());
@@ -111,25 +112,26 @@ class BatchTimesTest {
 
     @Test
     void pastReadsHideATableThatCommittedAfterAHigherRecord() {
-        RawDocument document = new RawBuilder().put("_id", 1).build();
-        machine.apply(List.of(entry(20, new Change.PutRecord(1, RecordId.of(3), document))));
-        for (long number : new long[] {2, 1, 4}) {
+        DocumentSum one = DocumentSum.of(DOCUMENT);
+        machine.apply(List.of(counted(20, one, new Change.PutRecord(1, RecordId.of(13), DOCUMENT))));
+        for (long number : new long[] {12, 11, 14}) {
             RecordId id = RecordId.of(number);
             RecordTable table = engine.files()
-                    .buildTable(1, new RecordNumbers(number, number), new TreeMap<>(Map.of(id, document)))
+                    .buildTable(1, new RecordNumbers(number, number), new TreeMap<>(Map.of(id, DOCUMENT)))
                     .orElseThrow();
-            machine.apply(List.of(entry(
+            machine.apply(List.of(counted(
                     30,
-                    new Change.PutEntry(2, KeyString.of(document.get("_id")), id, true),
+                    one,
+                    new Change.PutEntry(2, KeyString.of(DOCUMENT.get("_id")), id, true),
                     new Change.Ingest(table))));
         }
-        machine.apply(List.of(entry(40, new Change.DeleteRecord(1, RecordId.of(2)))));
+        machine.apply(List.of(counted(40, one.negated(), new Change.DeleteRecord(1, RecordId.of(12)))));
 
-        assertThat(numbersAt(29, Family.RECORDS)).containsExactly(3L);
-        assertThat(numbersAt(30, Family.RECORDS)).containsExactly(2L, 3L);
-        assertThat(numbersAt(30, Family.INDEX)).containsExactly(2L);
-        assertThat(numbersAt(31, Family.RECORDS)).containsExactly(1L, 2L, 3L);
-        assertThat(numbersAt(32, Family.INDEX)).containsExactly(1L, 2L, 4L);
+        assertThat(numbersAt(29, Family.RECORDS)).containsExactly(1L, 13L);
+        assertThat(numbersAt(30, Family.RECORDS)).containsExactly(1L, 12L, 13L);
+        assertThat(numbersAt(30, Family.INDEX)).containsExactly(12L);
+        assertThat(numbersAt(31, Family.RECORDS)).containsExactly(1L, 11L, 12L, 13L);
+        assertThat(numbersAt(32, Family.INDEX)).containsExactly(11L, 12L, 14L);
     }
 
     private List<Long> numbersAt(long time, Family family) {
@@ -150,16 +152,23 @@ class BatchTimesTest {
         }
     }
 
+    /** Inserts one record, so that the collection's count shows how many entries a snapshot includes. */
     private LogEntry entry(long reading, Change... changes) {
+        Change insert = new Change.PutRecord(1, RecordId.of(position.index() + 1), DOCUMENT);
+        return counted(
+                reading,
+                DocumentSum.of(DOCUMENT),
+                Stream.concat(Stream.of(insert), Stream.of(changes)).toArray(Change[]::new));
+    }
+
+    private LogEntry counted(long reading, DocumentSum added, Change... changes) {
         position = position.next(1);
         return new LogEntry(
                 position,
                 1,
                 ProposalCodec.encode(new Proposal(
                         reading,
-                        Stream.concat(
-                                        Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE)),
-                                        Stream.of(changes))
+                        Stream.concat(Stream.of(new Change.Count(1, added, DocumentSum.NONE)), Stream.of(changes))
                                 .toList())));
     }
 }

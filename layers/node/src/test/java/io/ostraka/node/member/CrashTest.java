@@ -4,6 +4,7 @@ import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.view.View;
@@ -73,6 +74,7 @@ class CrashTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
+                        "-D" + CheckedMode.PROPERTY + "=" + CheckedMode.ENABLED,
                         "-cp",
                         System.getProperty("java.class.path"),
                         "--enable-native-access=ALL-UNNAMED",

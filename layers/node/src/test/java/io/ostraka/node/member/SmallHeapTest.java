@@ -2,6 +2,7 @@ package io.ostraka.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.check.CheckedMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ class SmallHeapTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
+                        "-D" + CheckedMode.PROPERTY + "=" + CheckedMode.ENABLED,
                         "-cp",
                         System.getProperty("java.class.path"),
                         "--enable-native-access=ALL-UNNAMED",

@@ -3,6 +3,7 @@ package io.ostraka.node.series;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.column.BlockCursor;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
@@ -145,6 +146,7 @@ class SeriesSealerTest {
                                     .toString(),
                             "--enable-native-access=ALL-UNNAMED",
                             "-XX:TieredStopAtLevel=1",
+                            "-D" + CheckedMode.PROPERTY + "=" + CheckedMode.ENABLED,
                             "-cp",
                             System.getProperty("java.class.path"),
                             SeriesSealerTest.class.getName(),

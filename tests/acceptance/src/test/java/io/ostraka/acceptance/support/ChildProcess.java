@@ -113,6 +113,7 @@ public final class ChildProcess implements AutoCloseable {
                 "-cp",
                 classPath,
                 program));
+        command.addAll(1, CheckedModeReport.childOptions());
         command.addAll(List.of(arguments));
         if (classPath.equals(classPath())) {
             command.set(command.indexOf("-cp") + 1, SharedClasses.CLASS_PATH);
