@@ -133,13 +133,21 @@ final class EntryApplier extends BaseStateMachine {
         }
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         recordReplayPoint();
-        readAhead.applied(logged.getIndex(), division);
+        if (!storeIsAhead(logged.getIndex())) {
+            readAhead.applied(logged.getIndex(), division);
+        }
         bytesSinceTruncation += data.size();
         if (partial.isEmpty() && events.applied(bytesSinceTruncation, logged.getIndex() - truncationIndex)) {
             bytesSinceTruncation = 0;
             truncationIndex = logged.getIndex();
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** After a restart, the log repeats entries that the store already contains. They are skipped, and need no reads. */
+    private boolean storeIsAhead(long index) {
+        LogPosition applied = state.applied();
+        return applied.incarnation().equals(incarnation) && applied.index() > index;
     }
 
     /**

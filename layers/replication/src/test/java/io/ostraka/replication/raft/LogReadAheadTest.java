@@ -1,5 +1,7 @@
 package io.ostraka.replication.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.NullMarked;
@@ -25,5 +27,22 @@ class LogReadAheadTest extends RaftFixture {
         } finally {
             steps.release(1_000);
         }
+    }
+
+    @Test
+    void aRestartedMemberDoesNotPrefetchEntriesThatItsStoreContains() throws Exception {
+        Node node = new Node(1);
+        node.create(List.of(node.member()));
+        for (int i = 0; i < 50; i++) {
+            write(leader(List.of(node)), "write " + i);
+        }
+        node.state.flush();
+        node.stop();
+
+        node.reopen();
+        write(leader(List.of(node)), "after the restart");
+        node.stop();
+
+        assertThat(node.state.hasPrefetched("write 49")).isFalse();
     }
 }
