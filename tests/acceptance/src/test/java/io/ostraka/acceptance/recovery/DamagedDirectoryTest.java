@@ -77,10 +77,10 @@ class DamagedDirectoryTest {
 
     @Test
     @Tag("long")
-    void aLostStoreIsRebuiltFromTheRaftLogOrReported() throws IOException {
+    void aLostStoreIsReportedWithOrWithoutItsRaftLog() throws IOException {
         Path image = crashImage(true);
         Directories.delete(image.resolve("db"));
-        assertThat(count(image)).isEqualTo(DOCUMENTS);
+        assertThatThrownBy(() -> count(image)).hasMessageContaining("db/ is missing or an older copy");
         Directories.delete(image.resolve("db"));
         Directories.delete(image.resolve("raft"));
         assertThatThrownBy(() -> count(image)).hasMessageContaining("CURRENT is missing");
