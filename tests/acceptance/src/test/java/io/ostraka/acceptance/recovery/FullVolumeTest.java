@@ -257,14 +257,15 @@ class FullVolumeTest {
     }
 
     @Test
-    void aNewMemberWithoutRoomForTheLogIsReportedAndCannotReplaceAVoter() throws IOException {
+    void aNewMemberWithoutRoomForTheDataIsReportedAndCannotReplaceAVoter() throws IOException {
         String host = start(3000);
         Document primary = member(0, host, 1);
         Document healthy = member(1, start(3000), 0);
         Document added = member(2, start(600), 0);
         try (MongoClient client = connect(host)) {
             initiate(client, List.of(primary, healthy));
-            insert(client.getDatabase("d").getCollection("c"), 200);
+            // The records and their index entries alone exceed the space that is left, even without the ballast.
+            insert(client.getDatabase("d").getCollection("c"), 700);
             takeSpace(volumes.getLast());
             Document config = new Document("_id", "r");
             Runnable reconfigure = () -> client.getDatabase("admin")
