@@ -52,6 +52,8 @@ class ParserFuzzTest {
                         "-runs=" + runs,
                         "-max_len=2048",
                         "-reload=0",
+                        // On Linux, the peak size of a process includes that of its parent. The heap has its own limit.
+                        "-rss_limit_mb=0",
                         corpus.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
