@@ -17,7 +17,7 @@ case "${1:-}" in
     shift
     excluded=reference
     allow_skipped=false
-    selection=(-Pecosystem)
+    selection=(-Pecosystem -Dtest.jit=4)
     while :; do
       case "${1:-}" in
         --allow-skipped) allow_skipped=true; shift ;;
@@ -26,14 +26,14 @@ case "${1:-}" in
           classes=$PWD/target/long-part.txt
           bash build-support/long-part.sh "${2:-}" > "$classes" || exit
           [ -s "$classes" ] || usage "--part needs the number of a part in build-support/long-parts.txt."
-          # The default suite runs the code checks.
+          # The default suite runs the code checks. In a part, the optimizing compiler costs more than it saves.
           selection=(-Dquick -Dostraka.part="$2" -Dsurefire.includesFile="$classes")
           if grep -q /ecosystem/ "$classes"; then selection+=(-Pecosystem); fi
           shift 2 ;;
         *) break ;;
       esac
     done
-    set -- -T2 -Dtest.forks=2 -Dtest.jit=4 -Dostraka.long=true "${selection[@]}" "$@" ;;
+    set -- -T2 -Dtest.forks=2 -Dostraka.long=true "${selection[@]}" "$@" ;;
   --part | --allow-skipped) usage "$1 must follow --long." ;;
   --reference)
     reference=${2:-}
