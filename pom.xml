@@ -72,6 +72,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <!-- The Error Prone checks for all code. build-support/lint/check.sh applies them, in far less time than one run for each module. -->
+    <errorprone.baseline>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FormatStringAnnotation -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</errorprone.baseline>
     <palantir.version>2.103.0</palantir.version>
     <!-- The libraries that only backup and restore load. -->
     <backup.groups>software.amazon.awssdk,org.reactivestreams,com.google.crypto.tink</backup.groups>
@@ -147,14 +149,7 @@
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
               <arg>-Werror</arg>
               <arg>-parameters</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FormatStringAnnotation -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -193,8 +188,8 @@
           <version>3.11.0</version>
           <configuration>
             <java>
+              <!-- This also removes unused imports. -->
               <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
-              <removeUnusedImports/>
               <trimTrailingWhitespace/>
               <endWithNewline/>
             </java>
