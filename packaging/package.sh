@@ -25,17 +25,10 @@ copy_program() {
 }
 
 copy_licenses() {
-  local jar directory id text
+  local id text
   # The other jars of the AWS SDK have the same notices as s3.
-  for jar in "$target"/dependency/{,backup/{s3,third-party,tink,reactive}-}*.jar; do
-    # Entry names are not compressed, so this saves starting a JVM for a jar without such a file.
-    LC_ALL=C grep -aqiE 'LICEN[CS]E|NOTICE' "$jar" || continue
-    directory=$stage/licenses/$(basename "$jar" .jar)
-    if "$jdk/jar" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC tf "$jar" | grep -iE '(^|/)(LICEN[CS]E|NOTICE)(\.txt|\.md)?$|/licenses?/.*[^/]$' > "$target/notices"; then
-      mkdir -p "$directory"
-      (cd "$directory" && "$jdk/jar" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC xf "$jar" "@$target/notices")
-    fi
-  done
+  "$jdk/java" -XX:TieredStopAtLevel=1 packaging/ExtractLicenses.java "$stage/licenses" \
+    "$target"/dependency/{,backup/{s3,third-party,tink,reactive}-}*.jar
   cp "$target/generated-sources/license/THIRD-PARTY.txt" packaging/COPYRIGHTS.txt "$stage/licenses"
   # Many jars carry no licence file. The SBOM has the standard text of each licence.
   awk -F'"' '$2 == "id" { id = $4 } $2 == "content" && length($4) > 256 && !seen[id]++ { print id, $4 }' "$target/bom.json" |

@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(900)
 @Tag("scaled")
 class ArchiveTest {
+    /** The default suite saves the time of the optimizing compiler, without which Lucene leaves the vector API unused. */
+    private static final int JIT_LEVEL = TestSize.of(1, 4);
+
     @TempDir
     static Path directory;
 
@@ -75,6 +78,8 @@ class ArchiveTest {
         assertThat(Directories.list(parent, ".*")).hasSize(1);
         Path home = Directories.list(parent, ".*").getFirst();
         assertSbomListsEveryJar(home);
+        assertThat(Directories.list(home.resolve("licenses"), "lucene-core-.*").getFirst())
+                .isDirectoryRecursivelyContaining("glob:**/META-INF/NOTICE.txt");
         assertThat(home.resolve("licenses/MIT.txt")).content().contains("Permission is hereby granted");
         assertThat(run(command(home, "mongod", "--version")))
                 .contains("db version")
@@ -110,7 +115,9 @@ class ArchiveTest {
                     "--encryptionKeyFile=" + Files.writeString(parent.resolve("backup.key"), "A".repeat(43))));
             assertThat(server.stop()).isZero();
         }
-        assertThat(log).content(StandardCharsets.UTF_8).contains("Java vector incubator API enabled");
+        assertThat(log)
+                .content(StandardCharsets.UTF_8)
+                .contains("Java vector incubator API " + (JIT_LEVEL == 4 ? "enabled" : "can't be enabled"));
     }
 
     private static void assertSbomListsEveryJar(Path home) throws Exception {
@@ -137,6 +144,7 @@ class ArchiveTest {
                                 "env",
                                 "-i",
                                 "OSTRAKA_JAVA_HOME=" + java,
+                                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=" + JIT_LEVEL,
                                 home.resolve("bin").resolve(program).toString()),
                         Stream.of(arguments))
                 .toList();
