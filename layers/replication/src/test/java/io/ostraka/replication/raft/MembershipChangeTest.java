@@ -19,7 +19,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Checks the state that a change of members or leader leaves behind. */
-@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipChangeTest extends RaftFixture {
     private Node leader;
@@ -39,6 +38,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aStoppedNonVoterDoesNotBlockAnAddition() throws Exception {
         addNonVoter();
         second.stop();
@@ -50,6 +50,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aNonVoterKeepsReplicatingAfterAnotherMembersInitialSyncFails() throws Exception {
         addNonVoter();
         third.stop();
@@ -60,6 +61,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aNewMemberIsNotSilentWhileItsFirstEntriesAreInTransit() throws Exception {
         write(leader, "x".repeat(500_000));
         CompletableFuture<Long> sentNanos = new CompletableFuture<>();
@@ -94,6 +96,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatMissedItsRemovalIsNotShutDownWhileItIsAddedAgain() throws Exception {
         addVoter();
         setMembers(leader.member(), second.member(), third.member());
@@ -119,6 +122,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aNonVoterNoticesItsRemoval() throws Exception {
         addNonVoter();
         setMembers(leader.member(), nonVoter(), third.member());
@@ -154,6 +158,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aChangeOfTwoVotersIsRejected() throws Exception {
         addVoter();
         setMembers(leader.member(), second.member(), third.member());
@@ -162,6 +167,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aFormerLeaderKeepsItsServerMetrics() throws Exception {
         addVoter();
         until(second.group.membership()::isSettled);
@@ -191,6 +197,7 @@ class MembershipChangeTest extends RaftFixture {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatIsAlwaysOneRoundTripBehindIsAdded() throws Exception {
         intercept = (_, request) -> {
             if (request[0] == RaftMessages.APPEND

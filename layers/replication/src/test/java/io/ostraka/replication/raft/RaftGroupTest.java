@@ -152,7 +152,6 @@ class RaftGroupTest extends RaftFixture {
     }
 
     @Test
-    @Tag("long")
     void whenTheLeaderStopsAnotherLeadsAndNothingIsLost() throws Exception {
         List<Node> all = three();
         Node first = leader(all);

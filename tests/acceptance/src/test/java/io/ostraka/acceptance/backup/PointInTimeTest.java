@@ -143,7 +143,6 @@ class PointInTimeTest {
     }
 
     @Test
-    @Tag("long")
     void aTransactionIsAtomicAtEveryStepOfItsCommit() throws IOException {
         start(1);
         try (var _ = follow()) {

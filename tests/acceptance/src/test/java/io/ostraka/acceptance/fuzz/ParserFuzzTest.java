@@ -3,6 +3,7 @@ package io.ostraka.acceptance.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,14 +27,14 @@ class ParserFuzzTest {
     private static final String EXCLUDED = "io.ostraka.server.options.OptionTable";
 
     @Test
-    @Tag("long")
+    @Tag("scaled")
     void parsersFailOnlyWithTheirDeclaredErrors(@TempDir Path directory) throws Exception {
         Path corpus = Files.createDirectory(directory.resolve("corpus"));
         List<byte[]> seeds = ParserTarget.seeds();
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(corpus.resolve("seed" + i), seeds.get(i));
         }
-        int runs = Integer.getInteger("ostraka.fuzz.runs", 200_000);
+        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(2_000, 50_000, 200_000));
         Path log = Path.of("target", "fuzz.log");
         Process jazzer = new ProcessBuilder(ChildProcess.command(
                         ChildProcess.classPath(),
@@ -48,7 +49,7 @@ class ParserFuzzTest {
                         "--reproducer_path=target",
                         "--keep_going=10",
                         "-artifact_prefix=target/",
-                        "-seed=" + Integer.getInteger("ostraka.fuzz.seed", 1),
+                        "-seed=" + TestSize.seed("ostraka.fuzz.seed", 1) % Integer.MAX_VALUE,
                         "-runs=" + runs,
                         "-max_len=2048",
                         "-reload=0",

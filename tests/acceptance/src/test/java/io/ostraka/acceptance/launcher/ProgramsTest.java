@@ -52,7 +52,6 @@ class ProgramsTest {
     }
 
     @Test
-    @Tag("long")
     void separateProcessesMakeACluster() throws IOException {
         List<ChildProcess> all = new ArrayList<>();
         try {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
 @Timeout(600)
 class SelfAssemblyTest {
     @TempDir
@@ -42,6 +41,7 @@ class SelfAssemblyTest {
     }
 
     @Test
+    @Tag("long")
     void aShardRegistersOnce() throws IOException {
         ChildProcess east = shard(2, "east", "east", "config");
         launch(1, "mongos", "--configdb=config/" + host(0));
@@ -94,6 +94,7 @@ class SelfAssemblyTest {
     }
 
     @Test
+    @Tag("long")
     void aDroppedRootUserDoesNotReturn() throws IOException {
         String options = "--replSet=rs --peers=" + host(0);
         ChildProcess first = member(0, "a", options);

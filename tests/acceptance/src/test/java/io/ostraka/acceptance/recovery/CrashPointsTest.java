@@ -69,7 +69,6 @@ class CrashPointsTest {
     }
 
     @Test
-    @Tag("long")
     void aCheckpointThatWasPublishedButNotLoadedIsRestoredAtStartup() throws Exception {
         assertThat(run(Scenario.CHECKPOINT_INSTALLATION, step -> step.contains("afterPublish")))
                 .isPresent();

@@ -40,7 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs each member on a small tmpfs in its own mount namespace, which disappears with the process. */
-@Tag("long")
 @Timeout(300)
 @EnabledOnOs(OS.LINUX)
 class FullVolumeTest {
@@ -70,6 +69,7 @@ class FullVolumeTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource({"900, 900", "3000, 900", "900, 3000"})
     void deletesLeaveRoomForADrop(int primaryMegabytes, int secondaryMegabytes) throws IOException {
         String primary = start(primaryMegabytes);
@@ -153,6 +153,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void preImagesDoNotFillASmallerSecondary() throws IOException {
         String primary = start(3000);
         try (MongoClient client = connect(primary)) {
@@ -170,6 +171,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void writesWaitForALaggingSecondaryThatHasRoom() throws IOException {
         String primary = start(3000);
         String failing = start(3000);
@@ -200,6 +202,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void aStalledMemberDoesNotHideAFullOneFromANewPrimary() throws IOException, InterruptedException {
         String stalled = start(3000);
         String successor = start(3000);
@@ -236,6 +239,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void aFullMemberInInitialSyncDoesNotStopWrites() throws IOException {
         String primary = start(3000);
         try (MongoClient client = connect(primary)) {
@@ -257,6 +261,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void aNewMemberWithoutRoomForTheDataIsReportedAndCannotReplaceAVoter() throws IOException {
         String host = start(3000);
         Document primary = member(0, host, 1);
@@ -282,6 +287,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatStoresEntriesFasterThanItAppliesThemPausesInTime() throws IOException {
         String host = start(3000);
         List<Document> members = List.of(member(0, host, 1), member(1, start(3000), 0));
@@ -308,6 +314,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("long")
     void aRemovedMemberKeepsItsReserveWhileItStillVotes() throws IOException {
         String host = start(3000);
         Document primary = member(0, host, 1);
