@@ -32,6 +32,8 @@ class SpillTest {
             new RunContext(0, new BsonTimestamp(0), () -> {}, new Random(1), new QueryLimits(16 << 20, 16 << 20, 100));
 
     /** About 24 MB, each key twice. */
+    private static final List<RawDocument> INPUT = List.copyOf(documents());
+
     private static List<RawDocument> documents() {
         Random random = new Random(42);
         List<RawDocument> documents = new ArrayList<>();
@@ -48,9 +50,7 @@ class SpillTest {
         for (String stage : stages) {
             pipeline.add(RawDocument.of(BsonDocument.parse(stage)));
         }
-        return Pipeline.parse(pipeline)
-                .open(DocumentStream.of(documents()), context)
-                .toList();
+        return Pipeline.parse(pipeline).open(DocumentStream.of(INPUT), context).toList();
     }
 
     private static void isAsInMemory(String... stages) {
@@ -133,7 +133,7 @@ class SpillTest {
 
     private static List<RawDocument> joined(RunContext context, String join) {
         RunContext others = context.with((ForeignCollections) (_, stages, let) ->
-                Pipeline.parse(stages, Variables.of(let, context)).open(DocumentStream.of(documents()), context));
+                Pipeline.parse(stages, Variables.of(let, context)).open(DocumentStream.of(INPUT), context));
         List<RawDocument> pipeline = new ArrayList<>();
         for (String stage : List.of(
                 join,
@@ -204,7 +204,7 @@ class SpillTest {
     void whatIsNotReadToItsEndGivesItsSpaceBack() {
         MemorySpill spill = new MemorySpill();
         DocumentStream stream = Pipeline.parse(List.of(RawDocument.of(BsonDocument.parse("{$sort: {k: 1}}"))))
-                .open(DocumentStream.of(documents()), SMALL.with(spill));
+                .open(DocumentStream.of(INPUT), SMALL.with(spill));
         assertThat(stream.next()).isNotNull();
         assertThat(spill.open()).isPositive();
         stream.close();

@@ -11,11 +11,11 @@ import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Sorts;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.Clients;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.Document;
@@ -103,17 +103,13 @@ class WalkThroughTest {
     @Test
     @Order(3)
     void chunksSplitAndSpread() {
-        Instant end = Instant.ofEpochMilli(System.currentTimeMillis()).plus(REST);
-        List<Document> shards = List.of();
-        boolean atRest = false;
-        while (!atRest && System.currentTimeMillis() < end.toEpochMilli()) {
-            shards = distribution();
-            atRest = shards.size() == 3
+        Awaiting.await(REST, () -> {
+            List<Document> shards = distribution();
+            return shards.size() == 3
                     && shards.stream().allMatch(shard -> shard.getInteger("n") >= 2)
                     && admin().runCommand(new Document("balancerCollectionStatus", "test.users"))
                             .getBoolean("balancerCompliant");
-        }
-        assertThat(shards).as("chunks by shard").hasSize(3).allMatch(shard -> shard.getInteger("n") >= 2);
+        });
         List<Document> stats = users().aggregate(
                         List.of(new Document("$collStats", new Document("storageStats", new Document()))))
                 .into(new ArrayList<>());

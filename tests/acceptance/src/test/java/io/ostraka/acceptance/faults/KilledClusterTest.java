@@ -13,6 +13,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Sorts;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
@@ -208,7 +209,7 @@ class KilledClusterTest {
 
     private static void awaitPlan(MongoClient client) {
         while (client.getDatabase("config").getCollection("movePlans").find().first() == null) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(1_000_000);
         }
     }
 
@@ -263,10 +264,8 @@ class KilledClusterTest {
 
     /** Whatever was under way comes to its end, and chunks can be moved again. */
     private void goesOn(MongoClient client) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (client.getDatabase("config").getCollection("movePlans").find().first() != null) {
-            assertThat(System.nanoTime()).as("plans end, seed %d", seed).isLessThan(end);
-        }
+        Awaiting.await(
+                () -> client.getDatabase("config").getCollection("movePlans").countDocuments() == 0);
         for (String shard : List.of("shard0", "shard1", "shard2")) {
             client.getDatabase("admin")
                     .runCommand(new Document("moveChunk", "kill.things")

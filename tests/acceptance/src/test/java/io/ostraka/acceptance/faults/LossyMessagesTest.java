@@ -68,7 +68,7 @@ class LossyMessagesTest {
         LossyNetwork network =
                 new LossyNetwork(Clock.SYSTEM, seed, random.nextDouble(LOSES), random.nextDouble(DELAYS));
         List<String> restarted = new ArrayList<>();
-        WholeCollection whole = new WholeCollection(TestSize.of(3, 5));
+        WholeCollection whole = new WholeCollection(TestSize.of(1_000, 10_000), TestSize.of(3, 5));
         List<Workload> work = List.of(new Inserts(), new Increments(), whole, new Bank(seed));
         BooleanSupplier enough = () -> changes.isEnough() && work.stream().allMatch(Workload::isEnough);
         try (LossyCluster cluster = new LossyCluster(folder, network);

@@ -19,9 +19,9 @@ import org.bson.Document;
  * document; counts; and scans that see each document once.
  */
 public final class WholeCollection implements Workload {
-    private static final int DOCUMENTS = 10_000;
     private static final int LEAST = 3;
 
+    private final int documents;
     private final int leastUpdates;
     private final AtomicLong updates = new AtomicLong();
     private final ConcurrentLinkedQueue<String> refused = new ConcurrentLinkedQueue<>();
@@ -30,7 +30,8 @@ public final class WholeCollection implements Workload {
     private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
 
     /** @param leastUpdates so few acknowledged updates of all would show nothing */
-    public WholeCollection(int leastUpdates) {
+    public WholeCollection(int documents, int leastUpdates) {
+        this.documents = documents;
         this.leastUpdates = leastUpdates;
     }
 
@@ -47,7 +48,7 @@ public final class WholeCollection implements Workload {
     @Override
     public void prepare(MongoClient client) {
         List<Document> all = new ArrayList<>();
-        for (int i = 0; i < DOCUMENTS; i++) {
+        for (int i = 0; i < documents; i++) {
             all.add(new Document("_id", i).append("n", 0).append("filler", "x".repeat(100)));
         }
         collection(client).insertMany(all);
@@ -65,7 +66,7 @@ public final class WholeCollection implements Workload {
                         .updateMany(new Document(), new Document("$inc", new Document("n", 1)))
                         .getMatchedCount();
                 updates.incrementAndGet();
-                if (matched != DOCUMENTS) {
+                if (matched != documents) {
                     wrong.add("an update of all met " + matched);
                 }
             } catch (MongoException unknown) {
@@ -82,7 +83,7 @@ public final class WholeCollection implements Workload {
                         ? collection(client).countDocuments()
                         : collection(client).estimatedDocumentCount();
                 counts.incrementAndGet();
-                if (count != DOCUMENTS) {
+                if (count != documents) {
                     wrong.add("a count of " + count + (i % 2 == 0 ? " by a query" : " by the counter"));
                 }
             } catch (MongoException notNow) {
@@ -103,7 +104,7 @@ public final class WholeCollection implements Workload {
                     seen.set(id);
                 });
                 scans.incrementAndGet();
-                if (seen.cardinality() != DOCUMENTS) {
+                if (seen.cardinality() != documents) {
                     wrong.add("a scan saw " + seen.cardinality());
                 }
             } catch (MongoException notNow) {
@@ -123,7 +124,7 @@ public final class WholeCollection implements Workload {
                     .as("updates of %s, refused %s, %s", each.get("_id"), refused, about)
                     .isBetween((int) least, (int) most);
         }
-        assertThat(collection(client).countDocuments()).as(about).isEqualTo(DOCUMENTS);
+        assertThat(collection(client).countDocuments()).as(about).isEqualTo(documents);
         assertThat(updates.get()).as(about).isGreaterThanOrEqualTo(leastUpdates);
         assertThat(counts.get()).as(about).isGreaterThan(LEAST);
         assertThat(scans.get()).as(about).isGreaterThan(LEAST);

@@ -60,8 +60,8 @@ class HostFailureTest {
         Chunks chunks = new Chunks(List.of("d.all"), seed);
         Reshardings reshardings = new Reshardings(List.of("d.things"));
         List<String> killed = new ArrayList<>();
-        List<Workload> work =
-                List.of(new Inserts(), new Increments(), new WholeCollection(20), new Bank(seed), new ListAppend(seed));
+        List<Workload> work = List.of(
+                new Inserts(), new Increments(), new WholeCollection(10_000, 20), new Bank(seed), new ListAppend(seed));
         try (Hosts hosts = new Hosts(folder)) {
             String uri = hosts.uri(OPTIONS);
             // What an administrator asks for may take as long as writers make it wait.

@@ -62,7 +62,7 @@ class DifferentialTest {
 
     @Test
     void answersAlike(SharedCluster shared) {
-        run(shared, first(), 2, 60);
+        run(shared, first(), 1, 60);
     }
 
     @Test

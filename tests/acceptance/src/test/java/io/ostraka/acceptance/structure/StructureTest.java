@@ -5,9 +5,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.PackageMatcher;
+import com.tngtech.archunit.core.domain.PackageMatchers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ostraka.acceptance.support.Modules;
@@ -17,8 +20,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -54,6 +60,16 @@ class StructureTest {
             .importPaths(Stream.of(CHECKED.split(" "))
                     .map(module -> Path.of(Modules.directory(module), "target", "classes"))
                     .toList());
+
+    /** One dependency for each pair of an origin and a target package. */
+    private static final Map<List<String>, Dependency> DEPENDENCIES = CLASSES.stream()
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .collect(Collectors.toMap(
+                    each -> List.of(
+                            each.getOriginClass().getPackageName(),
+                            each.getTargetClass().getPackageName()),
+                    each -> each,
+                    (first, _) -> first));
 
     /** Two threads deadlock if one starts to initialize the type and the other its subtype. */
     @Test
@@ -94,58 +110,56 @@ class StructureTest {
     @TestFactory
     Stream<DynamicTest> rules() {
         Stream<DynamicTest> reach = Stream.of(
-                        only("org.rocksdb..", "io.ostraka.storage.."),
-                        only("org.apache.ratis..", "io.ostraka.replication.raft.."),
-                        only("org.apache.ratis.server.impl..", RATIS_PATCHES),
-                        only("org.apache.ratis.server.raftlog.segmented..", RATIS_PATCHES),
-                        onlyPatchesReflectOnRatis(),
-                        only(
-                                "com.ibm.icu..",
-                                "io.ostraka.query.collation..",
-                                "io.ostraka.query.regex..",
-                                "io.ostraka.security.user.."),
-                        only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
-                        only("org.apache.lucene..", "io.ostraka.query.text..", "io.ostraka.search.."),
-                        only("org.tartarus.snowball..", "io.ostraka.query.text.."),
-                        only("com.google.common..", "io.ostraka.query.geo.."),
-                        only(
-                                "java.net..",
-                                "io.ostraka.backup.s3..",
-                                "io.ostraka.lab.file..", // URLDecoder, here and in sync
-                                "io.ostraka.sync.cli..",
-                                "io.ostraka.console..",
-                                "io.ostraka.security..",
-                                "io.ostraka.server.embedded..",
-                                "io.ostraka.core.operation..",
-                                "io.ostraka.wire..",
-                                "io.ostraka.server.process..",
-                                "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
-                                ),
-                        only("software.amazon..", "io.ostraka.backup.s3.."),
-                        only("com.google.crypto..", "io.ostraka.backup.archive.."),
-                        only("io.micrometer..", "io.ostraka.console.."),
-                        only("io.prometheus..", "io.ostraka.console.."),
-                        only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),
-                        only("org.bouncycastle..", "io.ostraka.wire.tls.."),
-                        only("org.xerial.snappy..", "io.ostraka.wire.."),
-                        only("com.github.luben..", "io.ostraka.wire..", "io.ostraka.storage.column.."),
-                        only("ch.qos.logback..", "io.ostraka.server.log.."),
-                        only(
-                                "picocli..",
-                                "io.ostraka.backup.cli..",
-                                "io.ostraka.sync.cli..",
-                                "io.ostraka.server.cli..",
-                                "io.ostraka.lab.cli.."),
-                        only(
-                                "com.mongodb..",
-                                "io.ostraka.backup..",
-                                "io.ostraka.sync..",
-                                "io.ostraka.junit..",
-                                "io.ostraka.lab.."),
-                        only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
-                        only("org.snakeyaml..", "io.ostraka.server.options.."),
-                        only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))
-                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
+                only("org.rocksdb..", "io.ostraka.storage.."),
+                only("org.apache.ratis..", "io.ostraka.replication.raft.."),
+                only("org.apache.ratis.server.impl..", RATIS_PATCHES),
+                only("org.apache.ratis.server.raftlog.segmented..", RATIS_PATCHES),
+                only(
+                        "com.ibm.icu..",
+                        "io.ostraka.query.collation..",
+                        "io.ostraka.query.regex..",
+                        "io.ostraka.security.user.."),
+                only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
+                only("org.apache.lucene..", "io.ostraka.query.text..", "io.ostraka.search.."),
+                only("org.tartarus.snowball..", "io.ostraka.query.text.."),
+                only("com.google.common..", "io.ostraka.query.geo.."),
+                only(
+                        "java.net..",
+                        "io.ostraka.backup.s3..",
+                        "io.ostraka.lab.file..", // URLDecoder, here and in sync
+                        "io.ostraka.sync.cli..",
+                        "io.ostraka.console..",
+                        "io.ostraka.security..",
+                        "io.ostraka.server.embedded..",
+                        "io.ostraka.core.operation..",
+                        "io.ostraka.wire..",
+                        "io.ostraka.server.process..",
+                        "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
+                        ),
+                only("software.amazon..", "io.ostraka.backup.s3.."),
+                only("com.google.crypto..", "io.ostraka.backup.archive.."),
+                only("io.micrometer..", "io.ostraka.console.."),
+                only("io.prometheus..", "io.ostraka.console.."),
+                only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),
+                only("org.bouncycastle..", "io.ostraka.wire.tls.."),
+                only("org.xerial.snappy..", "io.ostraka.wire.."),
+                only("com.github.luben..", "io.ostraka.wire..", "io.ostraka.storage.column.."),
+                only("ch.qos.logback..", "io.ostraka.server.log.."),
+                only(
+                        "picocli..",
+                        "io.ostraka.backup.cli..",
+                        "io.ostraka.sync.cli..",
+                        "io.ostraka.server.cli..",
+                        "io.ostraka.lab.cli.."),
+                only(
+                        "com.mongodb..",
+                        "io.ostraka.backup..",
+                        "io.ostraka.sync..",
+                        "io.ostraka.junit..",
+                        "io.ostraka.lab.."),
+                only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
+                only("org.snakeyaml..", "io.ostraka.server.options.."),
+                only("io.ostraka.server.cli..", "io.ostraka.server.cli.."));
         Stream<DynamicTest> cycles = Stream.of(MODULES)
                 .map(module -> slices().matching("io.ostraka." + module + ".(*)..")
                         .should()
@@ -165,19 +179,27 @@ class StructureTest {
         return Stream.of(
                         reach,
                         cycles,
-                        Stream.of(writers, memberIsNotAServiceLocator(), requirementsAreDeclaredOnce())
+                        Stream.of(
+                                        writers,
+                                        onlyPatchesReflectOnRatis(),
+                                        memberIsNotAServiceLocator(),
+                                        requirementsAreDeclaredOnce())
                                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES))))
                 .flatMap(rules -> rules);
     }
 
-    private static ArchRule only(String library, String... packages) {
-        return noClasses()
-                .that()
-                .resideOutsideOfPackages(packages)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(library)
-                .as("only " + String.join(", ", packages) + " reach " + library);
+    /** Matches each pair of packages once. An ArchUnit rule would match every single dependency, which takes far longer. */
+    private static DynamicTest only(String library, String... packages) {
+        PackageMatcher target = PackageMatcher.of(library);
+        PackageMatchers allowed = PackageMatchers.of(packages);
+        return DynamicTest.dynamicTest(
+                "only " + String.join(", ", packages) + " reach " + library,
+                () -> assertThat(DEPENDENCIES.values().stream()
+                                .filter(each -> target.matches(
+                                                each.getTargetClass().getPackageName())
+                                        && !allowed.test(each.getOriginClass().getPackageName()))
+                                .map(Dependency::getDescription))
+                        .isEmpty());
     }
 
     private static ArchRule onlyPatchesReflectOnRatis() {

@@ -87,10 +87,12 @@ class TidyTest {
     @Test
     void nothingIsLeftForLater() throws IOException {
         List<String> found = new ArrayList<>();
-        String later = "TO" + "DO|FIX" + "ME|@Dis" + "abled|@Ig" + "nore";
+        List<String> markers = List.of("TO" + "DO", "FIX" + "ME", "@Dis" + "abled", "@Ig" + "nore");
+        Pattern later = Pattern.compile("(?<!\\w)(" + String.join("|", markers) + ")\\b");
         for (Path source : sources()) {
             for (String line : Files.readAllLines(source, StandardCharsets.UTF_8)) {
-                if (line.matches(".*(?<!\\w)(" + later + ")\\b.*")) {
+                if (markers.stream().anyMatch(line::contains)
+                        && later.matcher(line).find()) {
                     found.add(source + ": " + line.strip());
                 }
             }
@@ -167,9 +169,9 @@ class TidyTest {
         for (Path source : sources()) {
             if (source.toString().contains("/src/main/")) {
                 String text = Files.readString(source, StandardCharsets.UTF_8);
-                assertThat(text.lines())
+                assertThat(text)
                         .as("%s must log through LogEvent", source)
-                        .noneMatch(line -> line.matches(".*LOG\\.(info|warn|error)\\(.*"));
+                        .doesNotContain("LOG.info(", "LOG.warn(", "LOG.error(");
                 Pattern.compile("LOG\\.at\\w+\\(\\),\\s+([\\d_]+)")
                         .matcher(text)
                         .results()

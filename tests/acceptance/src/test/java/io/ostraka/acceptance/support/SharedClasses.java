@@ -1,7 +1,12 @@
 package io.ostraka.acceptance.support;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,7 +23,7 @@ final class SharedClasses {
             join(ENTRIES.stream().sorted(Comparator.comparing(entry -> !entry.endsWith(".jar"))));
 
     /** Empty unless the server has been packaged. */
-    static final List<String> OPTIONS = JARS.contains("ostraka-server") ? create() : List.of();
+    static final List<String> OPTIONS = JARS.contains("ostraka-server") ? findOrCreate() : List.of();
 
     private SharedClasses() {}
 
@@ -26,15 +31,36 @@ final class SharedClasses {
         return entries.collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static List<String> create() {
-        Path archive = Path.of("target", "classes" + Integer.getInteger("ostraka.fork", 0) + ".jsa")
-                .toAbsolutePath();
+    /** Reuses the archive of another test JVM if it was made from the same jars. */
+    private static List<String> findOrCreate() {
+        Path archive = Path.of("target", "classes.jsa").toAbsolutePath();
+        Path stampFile = Path.of("target", "classes.stamp");
+        String stamp = join(
+                Stream.of(JARS.split(File.pathSeparator, -1)).map(jar -> jar + " " + new File(jar).lastModified()));
+        try (FileChannel lock = FileChannel.open(
+                        Path.of("target", "classes.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                var _ = lock.lock()) {
+            if (!Files.exists(stampFile) || !Files.readString(stampFile).equals(stamp)) {
+                Files.deleteIfExists(stampFile);
+                Files.deleteIfExists(archive);
+                if (!create(archive)) {
+                    return List.of();
+                }
+                Files.writeString(stampFile, stamp);
+            }
+            return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean create(Path archive) {
         List<String> command = ChildProcess.command(
                 JARS, "io.ostraka.server.cli.Main", "cluster", "--port=0", "--shards=1", "--members=2");
         command.add(1, "-XX:ArchiveClassesAtExit=" + archive);
         try (ChildProcess training =
                 ChildProcess.startCommand(command, Pattern.compile("mongodb://").asPredicate())) {
-            return training.stop() == 0 ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off") : List.of();
+            return training.stop() == 0;
         }
     }
 }

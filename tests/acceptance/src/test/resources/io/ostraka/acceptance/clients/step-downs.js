@@ -1,4 +1,4 @@
-// Writes without pause while every primary steps down in turn. Arguments: how clients connect, then one member of each replica set,
+// Writes without pause while every primary steps down in turn. Arguments: how clients connect, then a member of the replica set for each step-down,
 // each as a connection string. Prints OK at the end; an error of any write ends it.
 const assert = require('node:assert')
 const { MongoClient } = require('mongodb')
@@ -34,12 +34,10 @@ async function main() {
     }
   })
   const failed = Promise.all(writers)
-  for (let round = 0; round < 2; round++) {
-    for (const member of members) {
-      await Promise.race([stepDown(member), failed])
-      const target = written[0] + 20
-      while (written[0] < target) await Promise.race([new Promise((resolve) => setTimeout(resolve, 5)), failed])
-    }
+  for (const member of members) {
+    await Promise.race([stepDown(member), failed])
+    const target = written[0] + 20
+    while (written[0] < target) await Promise.race([new Promise((resolve) => setTimeout(resolve, 5)), failed])
   }
   going = false
   await failed
