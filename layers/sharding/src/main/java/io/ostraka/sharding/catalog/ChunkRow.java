@@ -116,9 +116,9 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return of(id(), uuid(), min(), max(), range, shard, newVersion, since(), history(), jumbo);
     }
 
-    /** This owned by another shard from a time on. */
+    /** This owned by another shard from a time on. It stays jumbo, or the balancer could move it again at once. */
     public ChunkRow movedTo(ShardId to, long newVersion, BsonTimestamp when) {
-        return of(id(), uuid(), min(), max(), range, to, newVersion, when, entry(when, to, history()), false);
+        return of(id(), uuid(), min(), max(), range, to, newVersion, when, entry(when, to, history()), jumbo);
     }
 
     /** This marked as one that cannot be split, or as one that can. */

@@ -27,11 +27,17 @@ import org.bson.BsonDocument;
  * @param bytes how much that is, by the mean
  * @param last the greatest key in the range, if it holds anything
  * @param truncated whether the range may have more points than one split can commit
+ * @param jumboKeys the keys whose documents alone exceed the chunk size
  */
 record SplitPoints(
-        List<BsonDocument> points, long entries, long bytes, Optional<BsonDocument> last, boolean truncated) {
+        List<BsonDocument> points,
+        long entries,
+        long bytes,
+        Optional<BsonDocument> last,
+        boolean truncated,
+        List<BsonDocument> jumboKeys) {
     /** Nothing to split. */
-    static final SplitPoints NONE = new SplitPoints(List.of(), 0, 0, Optional.empty(), false);
+    static final SplitPoints NONE = new SplitPoints(List.of(), 0, 0, Optional.empty(), false, List.of());
 
     /** Leaves room for the point that separates the top of a rising key. */
     private static final int MAX_POINTS = ChunkSplits.MAX_POINTS - 1;
@@ -77,7 +83,8 @@ record SplitPoints(
         long mean = Math.max(1, view.totals(entry).bytes() / documents);
         Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), onEntry);
         walk.run(range, maxKeyBytes / mean);
-        return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull());
+        return new SplitPoints(
+                walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull(), walk.jumboKeys);
     }
 
     /** Estimates the bytes in each range from its index entries and the mean document size. Only an empty range has 0. */
@@ -132,6 +139,7 @@ record SplitPoints(
         private final ShardKey key;
         private final Runnable onEntry;
         private final List<BsonDocument> points = new ArrayList<>();
+        private final List<BsonDocument> jumboKeys = new ArrayList<>();
         private long heapBytes;
         private long entries;
         private RecordId lastId;
@@ -156,6 +164,9 @@ record SplitPoints(
             Optional<byte[]> position = Optional.empty();
             while (!index.walk(view, range, position, visitor)) {
                 position = Optional.of(index.after(lastPrefix));
+                if (!isFull()) {
+                    lastKey().ifPresent(jumboKeys::add);
+                }
             }
         }
 

@@ -514,7 +514,11 @@ public final class Splitter implements AutoCloseable {
             // The top of a rising key is cut off right below its last document, so that moving it costs nothing.
             points.add(found.last().get());
         }
-        commit(table, points, chunkBytes);
+        // The balancer takes a part for one of average size until it is marked.
+        commit(table, points, chunkBytes)
+                .ifPresent(after -> found.jumboKeys()
+                        .forEach(key ->
+                                markJumbo(after, after.chunkOf(after.key().encodeBound(key)), key)));
         if (found.truncated()) {
             enqueue(new ChunkId(table.namespace(), ByteBuffer.wrap(table.key().encodeBound(points.getLast()))));
         }
@@ -528,12 +532,12 @@ public final class Splitter implements AutoCloseable {
         return Arrays.compareUnsigned(key.encodeBound(one), key.encodeBound(other)) > 0;
     }
 
-    private void commit(RoutingTable table, List<BsonDocument> points, long chunkBytes) {
-
+    /** Returns the routing table after the split. */
+    private Optional<RoutingTable> commit(RoutingTable table, List<BsonDocument> points, long chunkBytes) {
         BsonDocument command = new CommitSplitRequest(table.namespace(), table.highest(), points).toBson();
         BsonDocument ignored = config.call(command, Deadline.in(clock, CALL_MILLIS));
         KnownPlacement now = refresher.refresh(table.namespace(), operation());
-        // What came out is known to be small: only what is written to it from now on counts.
+        // What came out is known to be small or jumbo: only what is written to it from now on counts.
         now.table().ifPresent(after -> {
             for (Chunk part : after.chunks()) {
                 if (part.version() > table.highest().asLong()) {
@@ -553,6 +557,7 @@ public final class Splitter implements AutoCloseable {
                 "Split a chunk of {namespace} into {count} chunks",
                 table.namespace(),
                 points.size() + 1);
+        return now.table().filter(after -> after.generation().equals(table.generation()));
     }
 
     private void markJumbo(RoutingTable table, Chunk chunk, BsonDocument inside) {

@@ -131,7 +131,7 @@ class ChunkSizeChangeTest {
     }
 
     @Test
-    void aSplitSkipsJumboKeysAndKeepsEqualKeysTogether(SharedCluster shared) {
+    void aSplitKeepsEqualKeysTogetherAndFlagsJumboChunks(SharedCluster shared) {
         Admin admin = new Admin(shared.client());
         var collection = shared.client().getDatabase("skipped").getCollection("c");
         collection.createIndex(Document.parse("{k: 1, _id: -1}"));
@@ -148,6 +148,7 @@ class ChunkSizeChangeTest {
         assertThat(admin.chunks("skipped.c"))
                 .<Object>map(chunk -> chunk.get("min", Document.class).get("k"))
                 .containsExactlyInAnyOrder(new MinKey(), keys.get(1), keys.get(2));
+        Awaiting.await(() -> admin.chunks("skipped.c").stream().allMatch(chunk -> chunk.containsKey("jumbo")));
         shared.client().getDatabase("skipped").drop();
     }
 }

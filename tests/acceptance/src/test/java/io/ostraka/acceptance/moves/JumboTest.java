@@ -73,7 +73,7 @@ class JumboTest {
                 .append("find", VALUE)
                 .append("to", to)
                 .append("forceJumbo", true));
-        assertThat(chunk().getString("shard")).isEqualTo(to);
+        assertThat(chunk()).containsEntry("shard", to).containsEntry("jumbo", true);
         assertThat(things.countDocuments(VALUE)).isEqualTo(400);
         admin(new Document("clearJumboFlag", "jumbo.things").append("find", VALUE));
         assertThat(chunk().getBoolean("jumbo", false)).isFalse();
