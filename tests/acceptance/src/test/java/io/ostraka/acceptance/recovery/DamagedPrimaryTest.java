@@ -64,7 +64,7 @@ class DamagedPrimaryTest {
 
     @Test
     void aDamagedPrimaryStaysIfAnEarlierReleaseWouldHandBack(@TempDir Path root) throws Exception {
-        String release = Release.compile("d319adfd", root.resolve("release"));
+        String release = Release.V0_2_0.classPath();
         int port = ChildProcess.freePorts(3);
         List<ChildProcess> earlier = new ArrayList<>();
         try (LocalMembers members = new LocalMembers()) {

@@ -1,5 +1,9 @@
 package io.ostraka.acceptance.upgrade;
 
+import static io.ostraka.acceptance.upgrade.Release.CURRENT;
+import static io.ostraka.acceptance.upgrade.Release.V0_1_0;
+import static io.ostraka.acceptance.upgrade.Release.V0_2_0;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoException;
@@ -10,60 +14,54 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.TestSize;
-import java.io.File;
+import io.ostraka.acceptance.upgrade.MixedCluster.Node;
+import io.ostraka.acceptance.upgrade.MixedCluster.ReplicaSet;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces each process of a format 1 cluster while a client writes. */
+/** Runs the first two releases beside this build. {@link RollbackTest} covers the later ones. */
 @Tag("long")
 class RollingUpgradeTest {
-    private static final String RELEASE = "88e548c";
-
-    private static final String FORMAT_5_RELEASE = "d319adfd";
     private static final int MEMBERS = TestSize.of(1, 3);
 
-    @TempDir
-    Path root;
+    private MixedCluster cluster;
 
-    private final int firstPort = ChildProcess.freePorts(7);
-    private final Map<Integer, ChildProcess> processes = new HashMap<>();
-    private String release;
+    @BeforeEach
+    void prepare(@TempDir Path root) {
+        cluster = new MixedCluster(root);
+    }
 
     @AfterEach
     void stop() {
-        processes.values().forEach(ChildProcess::close);
+        cluster.close();
     }
 
     @Test
-    void noAcknowledgedWriteIsLost() throws Exception {
-        release = Release.compile(RELEASE, root.resolve("release"));
-        IntStream.range(0, 5).filter(node -> node < MEMBERS || node > 2).forEach(node -> start(node, false));
-        initiate("a", IntStream.range(0, MEMBERS).toArray());
-        initiate("b", 3);
-        initiate("config", 4);
-        start(5, false);
-        start(6, false);
-        try (MongoClient client =
-                MongoClients.create("mongodb://" + host(5) + "," + host(6) + "/?heartbeatFrequencyMS=500")) {
+    void noAcknowledgedWriteIsLost() {
+        ReplicaSet a = cluster.startShard("a", nCopies(MEMBERS, V0_1_0)).initiateWithPreferredPrimary();
+        ReplicaSet b = cluster.startShard("b", List.of(V0_1_0)).initiate();
+        ReplicaSet config = cluster.startConfigServers(List.of(V0_1_0));
+        List<Node> routers = List.of(cluster.startRouter(config, V0_1_0), cluster.startRouter(config, V0_1_0));
+        routers.getFirst().addShards(a, b);
+        // The preferred primary is upgraded first, so that it replicates to old secondaries.
+        List<Node> order = new ArrayList<>(List.of(config.member(0), a.member(0), routers.getFirst(), b.member(0)));
+        order.addAll(a.members().subList(1, MEMBERS));
+        order.add(routers.getLast());
+        try (MongoClient client = MongoClients.create(MixedCluster.uri(routers))) {
             Admin admin = new Admin(client);
-            admin.run(new Document("addShard", "a/" + host(0)));
-            admin.run(new Document("addShard", "b/" + host(3)));
             Format1Data.write(client);
             admin.run("{shardCollection: 'old.live', key: {k: 'hashed'}}");
             MongoCollection<Document> live = client.getDatabase("old").getCollection("live");
@@ -77,16 +75,13 @@ class RollingUpgradeTest {
             AtomicBoolean done = new AtomicBoolean();
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(live, acknowledged, done));
             try {
-                // Member 0 has the highest priority, so an upgraded primary replicates to old secondaries.
-                for (int node : Stream.of(4, 0, 5, 1, 3, 2, 6)
-                        .filter(processes::containsKey)
-                        .toList()) {
-                    assertThat(processes.get(node).stop()).isZero();
-                    start(node, true);
+                for (Node node : order) {
+                    node.stop();
+                    node.start(CURRENT);
                     int before = acknowledged.size();
                     Awaiting.await(() -> acknowledged.size() > before + TestSize.of(5, 100));
-                    if (node == 5) {
-                        try (MongoClient upgraded = direct(5)) {
+                    if (node.equals(routers.getFirst())) {
+                        try (MongoClient upgraded = node.connect()) {
                             assertThat(new Admin(upgraded)
                                             .refusal("{setFeatureCompatibilityVersion: '8.0', confirm: true}"))
                                     .isEqualTo(188);
@@ -107,52 +102,46 @@ class RollingUpgradeTest {
             try (var stream = live.watch().resumeAfter(token).cursor()) {
                 assertThat(stream.next().getOperationTypeString()).isEqualTo("delete");
             }
-            Awaiting.await(() ->
-                    IntStream.range(0, MEMBERS).mapToObj(this::hash).distinct().count() == 1);
+            a.awaitEqualHashes("old");
         }
     }
 
     @Test
-    void aSecondaryOfAnOldPrimaryRedirectsAStaleRouter() throws Exception {
-        release = Release.compile(RELEASE, root.resolve("release"));
-        IntStream.of(0, 1, 3, 4).forEach(node -> start(node, node == 1));
-        initiate("a", 0, 1);
-        initiate("b", 3);
-        initiate("config", 4);
-        start(5, false);
-        start(6, true);
-        try (MongoClient client = direct(5);
-                MongoClient other = direct(6)) {
+    void aSecondaryOfAnOldPrimaryRedirectsAStaleRouter() {
+        ReplicaSet a = cluster.startShard("a", List.of(V0_1_0, CURRENT)).initiateWithPreferredPrimary();
+        ReplicaSet b = cluster.startShard("b", List.of(V0_1_0)).initiate();
+        ReplicaSet config = cluster.startConfigServers(List.of(V0_1_0));
+        Node router = cluster.startRouter(config, V0_1_0);
+        router.addShards(a, b);
+        try (MongoClient client = router.connect();
+                MongoClient other = cluster.startRouter(config, CURRENT).connect()) {
             Admin admin = new Admin(client);
-            admin.run(new Document("addShard", "a/" + host(0) + "," + host(1)));
-            admin.run(new Document("addShard", "b/" + host(3)));
             admin.run("{enableSharding: 'old', primaryShard: 'a'}");
             Document document = new Document("_id", 1);
             MongoCollection<Document> stale =
                     other.getDatabase("old").getCollection("c").withReadPreference(ReadPreference.secondaryPreferred());
             stale.withWriteConcern(WriteConcern.W2).insertOne(document);
-            Awaiting.await(() -> hash(0).equals(hash(1)));
+            a.awaitEqualHashes("old");
             assertThat(stale.find()).containsExactly(document);
 
             client.getDatabase("old").drop();
             admin.run("{enableSharding: 'old', primaryShard: 'b'}");
             client.getDatabase("old").getCollection("c").insertOne(document);
-            Awaiting.await(() -> hash(0).equals(hash(1)));
+            a.awaitEqualHashes("old");
             assertThat(stale.find()).containsExactly(document);
         }
     }
 
     @Test
-    void theConfigServersKeepTheirFormatWhileAShardIsOld() throws Exception {
-        release = Release.compile(FORMAT_5_RELEASE, root.resolve("release"));
-        IntStream.of(3, 4).forEach(node -> start(node, false));
-        initiate("b", 3);
-        initiate("config", 4);
-        assertThat(processes.get(4).stop()).isZero();
-        IntStream.of(4, 5).forEach(node -> start(node, true));
-        try (MongoClient client = direct(5)) {
+    void theConfigServersKeepTheirFormatWhileAShardIsOld() {
+        ReplicaSet b = cluster.startShard("b", List.of(V0_2_0)).initiate();
+        ReplicaSet config = cluster.startConfigServers(List.of(V0_2_0));
+        config.member(0).stop();
+        config.member(0).start(CURRENT);
+        Node router = cluster.startRouter(config, CURRENT);
+        router.addShards(b);
+        try (MongoClient client = router.connect()) {
             Admin admin = new Admin(client);
-            admin.run(new Document("addShard", "b/" + host(3)));
             assertThat(admin.refusal("{setFeatureCompatibilityVersion: '8.0', confirm: true}"))
                     .isEqualTo(188);
             admin.run("{shardCollection: 'old.c', key: {k: 1}}");
@@ -169,58 +158,5 @@ class RollingUpgradeTest {
                 System.out.println("Write " + i + " was not acknowledged: " + e.getMessage());
             }
         }
-    }
-
-    private void start(int node, boolean upgraded) {
-        List<String> command = ChildProcess.command(
-                upgraded ? ChildProcess.classPath() : release,
-                "io.ostraka.server.cli.Main",
-                node < 5 ? "mongod" : "mongos",
-                "--port",
-                "" + (firstPort + node));
-        File data = root.resolve("node" + node).toFile();
-        assertThat(data.isDirectory() || data.mkdir()).isTrue();
-        command.addAll(
-                node < 5
-                        ? List.of(
-                                "--dbpath",
-                                data.toString(),
-                                node == 4 ? "--configsvr" : "--shardsvr",
-                                "--replSet",
-                                List.of("a", "a", "a", "b", "config").get(node))
-                        : List.of("--configdb", "config/" + host(4)));
-        processes.put(node, ChildProcess.startCommand(command, line -> line.contains("\"id\": 23016")));
-    }
-
-    private void initiate(String name, int... nodes) {
-        try (MongoClient client = direct(nodes[0])) {
-            new Admin(client)
-                    .run(new Document(
-                            "replSetInitiate",
-                            new Document("_id", name)
-                                    .append(
-                                            "members",
-                                            IntStream.of(nodes)
-                                                    .mapToObj(node -> new Document("_id", node)
-                                                            .append("host", host(node))
-                                                            .append("priority", node == 0 ? 2 : 1))
-                                                    .toList())));
-        }
-    }
-
-    private String hash(int node) {
-        try (MongoClient client = direct(node)) {
-            return client.getDatabase("old")
-                    .runCommand(new Document("dbHash", 1))
-                    .getString("md5");
-        }
-    }
-
-    private MongoClient direct(int node) {
-        return MongoClients.create("mongodb://" + host(node) + "/?directConnection=true");
-    }
-
-    private String host(int node) {
-        return "127.0.0.1:" + (firstPort + node);
     }
 }

@@ -1,5 +1,7 @@
 package io.ostraka.acceptance.upgrade;
 
+import static io.ostraka.acceptance.upgrade.Release.V0_2_0;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.ClientSession;
@@ -14,18 +16,13 @@ import com.mongodb.client.model.changestream.FullDocument;
 import io.ostraka.acceptance.histories.StreamPrefix;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.acceptance.support.ClusterByHand;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.ostraka.acceptance.upgrade.MixedCluster.Node;
+import io.ostraka.acceptance.upgrade.MixedCluster.ReplicaSet;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -39,36 +36,37 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replaces each process of a format 5 cluster while a client runs transactions across its shards. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TransactionUpgradeTest {
-    private static final List<String> SETS = List.of("config", "a", "b", "b", "b");
-    private static final int ROUTER = SETS.size();
-
     @TempDir
     Path root;
 
-    private final int firstPort = ChildProcess.freePorts(ROUTER + 1);
-    private final Map<Integer, ChildProcess> processes = new HashMap<>();
     private final AtomicInteger commits = new AtomicInteger();
     private volatile boolean done;
 
     @AfterEach
     void stop() {
         done = true;
-        processes.values().forEach(ChildProcess::kill);
     }
 
     @Test
     @Tag("long")
-    void transactionsAndResumeTokensSurvive() throws Exception {
-        String release = Release.compile("d319adfd", root.resolve("release"));
-        for (int node = 0; node < ROUTER; node++) {
-            start(node, release);
+    void transactionsAndResumeTokensSurvive() {
+        try (MixedCluster cluster = new MixedCluster(root, "--setParameter", "transactionLifetimeLimitSeconds=15")) {
+            ReplicaSet config = cluster.startConfigServers(List.of(V0_2_0));
+            ReplicaSet a = cluster.startShard("a", List.of(V0_2_0)).initiate();
+            ReplicaSet b = cluster.startShard("b", nCopies(3, V0_2_0)).initiate();
+            Node router = cluster.startRouter(config, V0_2_0);
+            router.addShards(a, b);
+            upgradeUnderTransactions(
+                    router,
+                    Stream.of(config.members(), a.members(), b.members(), List.of(router))
+                            .flatMap(List::stream)
+                            .toList());
         }
-        SETS.stream().distinct().forEach(this::initiate);
-        start(ROUTER, release);
-        try (MongoClient client = MongoClients.create("mongodb://" + host(ROUTER) + "/?heartbeatFrequencyMS=500")) {
+    }
+
+    private void upgradeUnderTransactions(Node router, List<Node> nodes) {
+        try (MongoClient client = MongoClients.create(MixedCluster.uri(List.of(router)))) {
             Admin admin = new Admin(client);
-            admin.run(new Document("addShard", "a/" + host(1)));
-            admin.run(new Document("addShard", "b/" + host(2)));
             admin.run("{enableSharding: 'd', primaryShard: 'a'}");
             admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
             admin.run("{moveRange: 'd.c', min: {_id: 1}, toShard: 'b'}");
@@ -81,10 +79,10 @@ class TransactionUpgradeTest {
             }
             CompletableFuture<Void> writer =
                     CompletableFuture.runAsync(() -> increment(client, counters), Thread::startVirtualThread);
-            for (int node = 0; node <= ROUTER; node++) {
+            for (Node node : nodes) {
                 awaitCommits(writer);
-                processes.get(node).kill();
-                start(node, ChildProcess.classPath());
+                node.kill();
+                node.start(Release.CURRENT);
             }
             awaitCommits(writer);
             admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
@@ -125,37 +123,5 @@ class TransactionUpgradeTest {
         int before = commits.get();
         Awaiting.await(() -> commits.get() > before + 10 || writer.isDone());
         writer.getNow(null);
-    }
-
-    private void start(int node, String classPath) throws IOException {
-        List<String> command = ChildProcess.command(
-                classPath,
-                "io.ostraka.server.cli.Main",
-                node == ROUTER ? "mongos" : "mongod",
-                "--port=" + (firstPort + node));
-        command.addAll(
-                node == ROUTER
-                        ? List.of("--configdb=config/" + host(0))
-                        : List.of(
-                                "--dbpath=" + Files.createDirectories(root.resolve("node" + node)),
-                                node == 0 ? "--configsvr" : "--shardsvr",
-                                "--replSet=" + SETS.get(node),
-                                "--setParameter",
-                                "transactionLifetimeLimitSeconds=15"));
-        processes.put(node, ChildProcess.startCommand(command, line -> line.contains("Waiting for connections")));
-    }
-
-    private void initiate(String name) {
-        List<Document> members = IntStream.rangeClosed(SETS.indexOf(name), SETS.lastIndexOf(name))
-                .mapToObj(node -> new Document("_id", node).append("host", host(node)))
-                .toList();
-        try (MongoClient client = ClusterByHand.direct(host(SETS.indexOf(name)))) {
-            new Admin(client)
-                    .run(new Document("replSetInitiate", new Document("_id", name).append("members", members)));
-        }
-    }
-
-    private String host(int node) {
-        return "127.0.0.1:" + (firstPort + node);
     }
 }

@@ -1,0 +1,80 @@
+package io.ostraka.acceptance.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.support.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Replaces the libraries of this build with the versions that the POMs of a release declare, such as its RocksDB. */
+@NullMarked
+final class ReleaseLibraries {
+    private static final Pattern PROPERTY = Pattern.compile("<([\\w.-]+\\.version)>([^<]+)<");
+    private static final Pattern DEPENDENCY = Pattern.compile("<dependency>\\s*<groupId>([^<]+)</groupId>\\s*"
+            + "<artifactId>([^<]+)</artifactId>\\s*<version>([^<]+)</version>(?!\\s*<scope>(test|provided))");
+
+    private record Artifact(String group, String name, String version) {}
+
+    private ReleaseLibraries() {}
+
+    /** Returns the class path of the libraries for the sources of a release. Maven downloads a missing one. */
+    static String of(Path sources) throws IOException {
+        Map<String, Artifact> declared = declared(sources);
+        List<String> libraries = new ArrayList<>();
+        for (String entry : ChildProcess.classPath().split(":", -1)) {
+            Path jar = Path.of(entry);
+            if (entry.endsWith(".jar") && !jar.getFileName().toString().startsWith("ostraka-")) {
+                // Maven's local repository has the layout NAME/VERSION/NAME-VERSION.jar.
+                Path versions = jar.getParent().getParent();
+                Artifact artifact = declared.get(String.valueOf(versions.getFileName()));
+                boolean same = artifact == null || jar.getParent().endsWith(artifact.version);
+                libraries.add(same ? entry : resolve(artifact, versions).toString());
+            }
+        }
+        return String.join(":", libraries);
+    }
+
+    private static Map<String, Artifact> declared(Path sources) throws IOException {
+        Map<String, String> properties = new HashMap<>();
+        PROPERTY.matcher(Files.readString(sources.resolve("pom.xml")))
+                .results()
+                .forEach(property -> properties.put("${" + property.group(1) + "}", property.group(2)));
+        Map<String, Artifact> declared = new HashMap<>();
+        try (Stream<Path> poms = Files.find(sources, 3, (file, _) -> isServerPom(sources.relativize(file)))) {
+            for (Path pom : poms.toList()) {
+                Matcher found = DEPENDENCY.matcher(Files.readString(pom));
+                while (found.find()) {
+                    String version = properties.getOrDefault(found.group(3), found.group(3));
+                    declared.put(found.group(2), new Artifact(found.group(1), found.group(2), version));
+                }
+            }
+        }
+        return declared;
+    }
+
+    private static boolean isServerPom(Path file) {
+        return file.endsWith("pom.xml")
+                && !file.toString().matches("(tools|tests|examples|acceptance|bench|ecosystem|lab|backup|junit)/.*");
+    }
+
+    private static Path resolve(Artifact artifact, Path versions) throws IOException {
+        Path jar = versions.resolve(artifact.version, artifact.name + "-" + artifact.version + ".jar");
+        if (!Files.exists(jar)) {
+            Release.shell(
+                            "cd ../..; \"${OSTRAKA_MAVEN:-mvn}\" -B -q -N dependency:get -Dtransitive=false -Dartifact=\"$1\"",
+                            String.join(":", artifact.group, artifact.name, artifact.version))
+                    .check();
+        }
+        assertThat(jar).exists();
+        return jar;
+    }
+}
