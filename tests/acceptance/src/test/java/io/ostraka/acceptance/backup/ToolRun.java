@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 
 /** One run of {@code ostraka backup} or {@code ostraka restore} on a thread of this JVM. */
-final class ToolRun implements AutoCloseable {
+public final class ToolRun implements AutoCloseable {
     private final StringWriter output = new StringWriter();
     private final CompletableFuture<Boolean> stop = new CompletableFuture<>();
     private final CompletableFuture<Integer> exit;
@@ -26,7 +26,7 @@ final class ToolRun implements AutoCloseable {
                 Thread.ofPlatform().daemon()::start);
     }
 
-    static String succeeds(Object... arguments) {
+    public static String succeeds(Object... arguments) {
         return new ToolRun(arguments).exitsWith(0);
     }
 

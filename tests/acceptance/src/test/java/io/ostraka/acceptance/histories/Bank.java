@@ -117,10 +117,15 @@ public final class Bank implements Workload {
 
     @Override
     public void check(MongoClient client, String about) {
-        look(collection(client).find().into(new ArrayList<>()));
-        assertThat(wrong).as(about).isEmpty();
+        checkBalances(client, about);
         assertThat(transfers.get()).as(about).isGreaterThan(LEAST);
         assertThat(audits.get()).as(about).isGreaterThan(LEAST);
+    }
+
+    /** Checks the accounts of a deployment that no client writes to, such as a restored backup. */
+    public void checkBalances(MongoClient client, String about) {
+        look(collection(client).find().into(new ArrayList<>()));
+        assertThat(wrong).as(about).isEmpty();
     }
 
     @Override
