@@ -167,6 +167,31 @@ class StoredDataTest {
     }
 
     @Test
+    void orderedIngestedSealedAndSearchedCollectionsOfFormat7OpenWhole() throws IOException {
+        unzip("release-0.4.0.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString());
+                MongoClient recipient = MongoClients.create(cluster.shardConnectionString(1))) {
+            Format7Data.verify(client.getDatabase("old"));
+            assertThat(recipient
+                            .getDatabase("local")
+                            .getCollection("oplog.rs")
+                            .find(Document.parse("{ns: 'old.ranged', op: 'i', 'o._id': {$gt: 7}}"))
+                            .map(entry -> entry.get("o", Document.class)))
+                    .hasSize(497)
+                    .allMatch(found -> found.equals(CollectionKind.RANGED.document(found.getInteger("_id"), 0)));
+
+            Admin admin = new Admin(client);
+            admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+            admin.run("{moveRange: 'old.ranged', min: {k: MinKey}, max: {k: 5}, toShard: 'shard1'}");
+            admin.run(
+                    "{moveRange: 'old.system.buckets.series', min: {meta: MinKey}, max: {meta: 5}, toShard: 'shard1'}");
+            Format7Data.verify(client.getDatabase("old"));
+        }
+    }
+
+    @Test
     void locationsThatAnEarlierPrimaryCouldNotDeleteNeedFormat7() throws IOException {
         unzip("format6-members1.zip");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(
