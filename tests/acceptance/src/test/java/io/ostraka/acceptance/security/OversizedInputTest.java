@@ -71,12 +71,12 @@ class OversizedInputTest extends SmallServersFixture {
         assertThat(commands).contains("find", "hello");
         commands.removeIf(name -> !name.matches(System.getProperty("ostraka.input.commands", ".*")));
         for (String name : commands) {
-            if (random.nextInt(TestSize.of(25, 1)) == 0 || name.equals("find")) {
+            if (random.nextInt(TestSize.of(25, 10, 1)) == 0 || name.equals("find")) {
                 for (String user : List.of("nobody", "reader")) {
                     try (WireClient client = new WireClient(host, user)) {
                         for (CommandFields.Target target : fields.of(name, client)) {
                             for (Distortion distortion : Distortion.values()) {
-                                if (random.nextInt(TestSize.of(500, 100, 1)) == 0) {
+                                if (random.nextInt(TestSize.of(500, 50, 1)) == 0) {
                                     distort(
                                             client,
                                             target,
