@@ -30,6 +30,8 @@ final class SmallServers implements AutoCloseable {
                     "--" + role,
                     "--replSet",
                     role,
+                    "--wiredTigerCacheSizeGB",
+                    "1",
                     "--dbpath",
                     Files.createDirectory(directory.resolve(role)).toString());
             try (WireClient local = new WireClient(host, "nobody")) {

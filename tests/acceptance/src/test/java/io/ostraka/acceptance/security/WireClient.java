@@ -21,7 +21,8 @@ import org.bson.BsonString;
 
 /** Sends commands exactly as given. A driver would add its own generic fields and reject repeated ones. */
 final class WireClient implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** Detects a hang. The largest requests need half a minute of CPU time, beside another test JVM. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final Link link;
 
