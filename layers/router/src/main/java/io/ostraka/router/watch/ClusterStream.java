@@ -97,6 +97,8 @@ public final class ClusterStream implements OpenCursor {
         boolean mayWait = opened;
         opened = true;
         while (!take(batch, operation)) {
+            // A request can fail after the client's wait has ended, and the next one would hide its error.
+            feeds.forEach(ShardFeed::check);
             feeds.forEach(ShardFeed::ask);
             long left = until.nanosLeft() - MARGIN_NANOS;
             if (batch.count() > 0 || !mayWait || left <= 0) {
@@ -241,8 +243,7 @@ public final class ClusterStream implements OpenCursor {
         if (first().isPresent() || feeds.stream().anyMatch(ShardFeed::isUnasked)) {
             return;
         }
-        Optional<ResumeToken> earliest =
-                feeds.stream().flatMap(feed -> feed.next().stream()).min(Comparator.naturalOrder());
+        Optional<ResumeToken> earliest = earliestEvent();
         long latest = latest();
         if (earliest.isPresent()) {
             List<ShardFeed> behind = feeds.stream()
@@ -260,6 +261,10 @@ public final class ClusterStream implements OpenCursor {
         feeds.forEach(ShardFeed::check);
     }
 
+    private Optional<ResumeToken> earliestEvent() {
+        return feeds.stream().flatMap(feed -> feed.next().stream()).min(Comparator.naturalOrder());
+    }
+
     private long latest() {
         return feeds.stream()
                 .map(feed -> max(place(feed), feed.reached()).time())
@@ -267,13 +272,14 @@ public final class ClusterStream implements OpenCursor {
                 .orElseThrow();
     }
 
-    /** Keeps the place the client may go on from near the present, where one shard writes and others do not. */
+    /** Advances the idle shards that hold back an event or the resume token, without waiting for them. */
     private void catchUp() {
         long latest = latest();
+        Optional<ResumeToken> earliest = earliestEvent();
         for (ShardFeed feed : feeds) {
             boolean behind =
                     feed.peek() == null && (latest >>> 32) - (feed.reached().time() >>> 32) >= BEHIND_SECONDS;
-            if (behind && !feed.isOver()) {
+            if ((behind && !feed.isOver()) || (earliest.isPresent() && isBehind(feed, earliest.get()))) {
                 feed.reach(latest);
             }
         }
