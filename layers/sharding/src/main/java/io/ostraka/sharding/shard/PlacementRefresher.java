@@ -159,6 +159,7 @@ public final class PlacementRefresher {
             }
             KnownPlacement placement = KnownPlacement.of(namespace, reply, before);
             swap(placement, operation);
+            dropAbandonedCopy(namespace, placement, operation);
             placement
                     .table()
                     .filter(this::isNewGeneration)
@@ -178,6 +179,21 @@ public final class PlacementRefresher {
         } finally {
             lock.unlock();
         }
+    }
+
+    private void dropAbandonedCopy(Namespace namespace, KnownPlacement placement, Operation operation) {
+        try (View view = views.open()) {
+            if (!AbandonedCopy.exists(view, namespace, placement)) {
+                return;
+            }
+        }
+        Departures.record(atomicWrite, namespace.toString(), operation);
+        writer(operation).run(List.of(namespace, MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+            if (AbandonedCopy.exists(evaluation.view(), namespace, placement)) {
+                evaluation.drop(namespace);
+            }
+            return null;
+        });
     }
 
     /** No migration can be running yet in a generation that this shard has not recorded. */
