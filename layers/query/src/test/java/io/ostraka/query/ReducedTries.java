@@ -7,9 +7,9 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** Runs a tenth of each property's tries, but at least 25, outside the long suite. Registered as a service. */
+/** Reduces each property's tries to a tenth in the default suite and a third in the long one, but not at full size. JUnit loads it as a service. */
 public final class ReducedTries implements AroundPropertyHook {
-    private static final int DIVISOR = 10;
+    private static final int DIVISOR = Boolean.getBoolean("ostraka.long") ? 3 : 10;
     private static final int MIN_TRIES = 25;
 
     @Override
@@ -20,7 +20,7 @@ public final class ReducedTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)
             throws Throwable {
-        if (!Boolean.getBoolean("ostraka.long")) {
+        if (!Boolean.getBoolean("ostraka.full")) {
             PropertyAttributes attributes = context.attributes();
             attributes
                     .tries()

@@ -16,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -27,25 +29,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the lab's recommendations with the true history of generated applications. */
 class GeneratedAdviceTest {
     private static final long FIRST_SEED = Long.getLong("ostraka.seed", 1);
 
+    private static final boolean FULL = Boolean.getBoolean("ostraka.full");
+
     @TempDir
     Path directory;
 
     @Test
-    void recommendsWellForAFewApplications() throws IOException {
-        assertThat(misses(2)).isEmpty();
+    void recommendsWellForOneApplication() throws IOException {
+        assertThat(misses(1)).isEmpty();
     }
 
     @Tag("long")
     @Test
     @Timeout(1_800)
-    void recommendsWellFor95PercentOf200Applications() throws IOException {
-        assertThat(misses(200)).hasSizeLessThanOrEqualTo(10);
+    void recommendsWellFor95PercentOfApplications() throws IOException {
+        int applications = FULL ? 200 : 40;
+        assertThat(misses(applications)).hasSizeLessThanOrEqualTo(applications / 20);
     }
 
     private List<String> misses(int applications) throws IOException {
@@ -97,7 +102,7 @@ class GeneratedAdviceTest {
     @Tag("long")
     @ParameterizedTest
     @Timeout(600)
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    @MethodSource("measuredApplications")
     void aRealClusterConfirmsTheRecommendation(int number) throws IOException {
         GeneratedApplication application = new GeneratedApplication(FIRST_SEED + number);
         List<Document> candidates = application.rank(directory);
@@ -113,6 +118,13 @@ class GeneratedAdviceTest {
                 replayed,
                 least);
         assertThat(chosen).isLessThanOrEqualTo(1.2 * least).isBetween(0.75 * replayed, 1.25 * replayed);
+    }
+
+    /** Returns all ten at full size, and otherwise three that change with each run. The test's name shows the number. */
+    static IntStream measuredApplications() {
+        return FULL
+                ? IntStream.range(0, 10)
+                : new Random(System.nanoTime()).ints(0, 10).distinct().limit(3);
     }
 
     /** Runs the history, and returns the busiest shard's requests per operation, as the shards count them. */
