@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
@@ -12,6 +13,7 @@ import io.ostraka.storage.Family;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
+import io.ostraka.storage.Rows;
 import io.ostraka.storage.StoreChecks;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Compares the snapshots before and after an applied batch, in {@link CheckedMode}. Single-use. */
 @NullMarked
 final class BatchCheck {
+    private static final long MAX_RECOUNTED_BYTES = 1 << 20;
+
     private final ReadView before;
     private final ReadView after;
 
@@ -45,6 +49,9 @@ final class BatchCheck {
                 StoreChecks.checkSeal(seal, before, after, written.getOrDefault(collection, Set.of())::contains);
             } else if (change instanceof Change.OfCatalog(var inner)) {
                 checkCatalogEntry(state.catalog(), inner.ident());
+                if (inner instanceof CatalogChange.SetOwnership) {
+                    state.catalog().byIdent(inner.ident()).ifPresent(this::checkOrphanCounter);
+                }
             }
         }
         if (CheckedMode.samples(state.position().index())) {
@@ -90,6 +97,31 @@ final class BatchCheck {
                 Arrays.equals(cached, after.stored(Family.META, MetaRows.collectionKey(ident))),
                 "the catalog entry %s differs from the stored one",
                 catalog.byIdent(ident));
+    }
+
+    private void checkOrphanCounter(CollectionEntry collection) {
+        Totals stored = MetaRows.totals(after, collection.ident());
+        if (stored.bytes() > MAX_RECOUNTED_BYTES) {
+            return;
+        }
+        DocumentSum orphans = DocumentSum.NONE;
+        try (Rows rows = new RecordStore(collection.ident()).sequentialRows(after)) {
+            for (boolean found = rows.first(); found; found = rows.next()) {
+                RawDocument document = RawDocument.of(rows.value());
+                boolean isOrphan = collection
+                        .ownership()
+                        .filter(owned -> !owned.owns(owned.key().keyOfStored(document)))
+                        .isPresent();
+                orphans = isOrphan ? orphans.plus(DocumentSum.of(document)) : orphans;
+            }
+        }
+        CheckedMode.that(
+                orphans.equals(stored.notOwned()),
+                "%s has the orphans %s under %s, but its counters are %s",
+                collection.namespace(),
+                orphans,
+                collection.ownership(),
+                stored);
     }
 
     private void checkTotals(CollectionEntry collection, Map<Integer, VersionedBatch.Counters> counters) {

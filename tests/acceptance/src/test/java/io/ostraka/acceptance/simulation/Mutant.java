@@ -1,7 +1,7 @@
 package io.ostraka.acceptance.simulation;
 
 /** A fault put into the simulated world, which must be found: it shows that the judgement of lives can fail. */
-enum Mutant {
+public enum Mutant {
     NONE,
     /** A recipient that goes on after a loss of its leader follows the donor's rows from that moment, not from the first T0. */
     FOLLOWS_FROM_A_NEW_TIME,
@@ -10,5 +10,7 @@ enum Mutant {
     /** A shard's writers ask whether they own a key before they wait for their locks, and not after. */
     ASKS_BEFORE_LOCKS,
     /** A participant aborts a prepared transaction without its coordinator's decision. */
-    ABORTS_PREPARED
+    ABORTS_PREPARED,
+    /** A read of the oplog looks up the record IDs of ingested documents, and caches each miss under the record's number. */
+    OPLOG_READ_CACHES_MISSES
 }

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.simulation;
 
+import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -9,17 +10,22 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
+import io.ostraka.storage.CacheMutation;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
@@ -32,11 +38,11 @@ final class Mutations {
 
     private final Mutant mutant;
     private final Scheduler clock;
-    private final List<Member> shards;
+    private final Supplier<List<Member>> shards;
     private final Map<BsonValue, Long> committing = new HashMap<>();
     private volatile boolean closed;
 
-    Mutations(Mutant mutant, Scheduler clock, List<Member> shards) {
+    Mutations(Mutant mutant, Scheduler clock, LossyNetwork network, Supplier<List<Member>> shards) {
         this.mutant = mutant;
         this.clock = clock;
         this.shards = shards;
@@ -45,6 +51,35 @@ final class Mutations {
         }
         if (mutant == Mutant.UNBLOCKS_BY_TIME) {
             Thread unused = Thread.ofVirtual().name("mutant").start(this::unblock);
+        }
+        if (mutant == Mutant.OPLOG_READ_CACHES_MISSES) {
+            network.observeWithAddress(this::beforeRequest);
+        }
+    }
+
+    private void beforeRequest(String address, byte[] frame) {
+        if (new String(frame, StandardCharsets.ISO_8859_1).contains("oplog.rs")) {
+            shards.get().stream()
+                    .filter(shard -> shard.settings().address().get().equals(address))
+                    .forEach(Mutations::readIngestedRecords);
+        }
+    }
+
+    private static void readIngestedRecords(Member shard) {
+        try (View view = shard.view();
+                OplogReader oplog = new OplogReader(view, 0, 0)) {
+            for (Optional<OplogRow> entry = oplog.next(); entry.isPresent(); entry = oplog.next()) {
+                OplogRow.Header header = entry.get().header();
+                if (header.kind() == OplogRow.Kind.INSERT
+                        && entry.get().postImage().isEmpty()) {
+                    header.collection()
+                            .flatMap(view.catalog()::find)
+                            .ifPresent(collection -> CacheMutation.readAndCacheMiss(
+                                    view.store(),
+                                    collection.ident(),
+                                    header.recordId().orElseThrow()));
+                }
+            }
         }
     }
 
@@ -57,7 +92,7 @@ final class Mutations {
         if (mutant != Mutant.FOLLOWS_FROM_A_NEW_TIME) {
             return;
         }
-        for (Member shard : shards) {
+        for (Member shard : shards.get()) {
             for (BsonDocument row : rows(shard, MoveRows.RECEIPTS)) {
                 if (MigrationRecipientState.of(row) == MigrationRecipientState.PULLING) {
                     change(shard, row);
@@ -87,7 +122,7 @@ final class Mutations {
     private void unblock() {
         while (!closed) {
             clock.pause(LOOKS_NANOS);
-            for (Member shard : closed ? List.<Member>of() : shards) {
+            for (Member shard : closed ? List.<Member>of() : shards.get()) {
                 for (BsonDocument row : rows(shard, MoveRows.DONATIONS)) {
                     boolean late = MigrationDonorState.of(row) == MigrationDonorState.COMMITTING
                             && clock.nanos() - committing.computeIfAbsent(row.get("_id"), _ -> clock.nanos())
@@ -122,7 +157,7 @@ final class Mutations {
         if (mutant != Mutant.ASKS_BEFORE_LOCKS) {
             return false;
         }
-        for (Member shard : shards) {
+        for (Member shard : shards.get()) {
             if (owns(shard, namespace, document)) {
                 clock.pause(random.nextLong(WAITS_NANOS));
                 try {
@@ -154,7 +189,7 @@ final class Mutations {
 
     private void abortPrepared() {
         while (!closed) {
-            for (Member shard : shards) {
+            for (Member shard : shards.get()) {
                 List<PreparedTransaction> prepared = shard.views().prepared();
                 clock.pause(UNBLOCKS_NANOS);
                 try {

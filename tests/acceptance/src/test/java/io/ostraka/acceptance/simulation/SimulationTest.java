@@ -207,7 +207,7 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "ABORTS_PREPARED", "FOLLOWS_FROM_A_NEW_TIME"})
+            names = {"NONE", "ABORTS_PREPARED", "FOLLOWS_FROM_A_NEW_TIME", "OPLOG_READ_CACHES_MISSES"})
     @Tag("scaled")
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);

@@ -53,6 +53,9 @@ final class World implements AutoCloseable {
             new ClientLimits(2, 0, 0, Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ofSeconds(3));
 
     private final Scheduler scheduler;
+    private final Random random;
+    private final Path folder;
+    private final StorageResources resources;
     private final Story story;
     private final LossyNetwork network;
     private final Failures failures;
@@ -78,25 +81,12 @@ final class World implements AutoCloseable {
         this.scheduler = scheduler;
         story = new Story(scheduler);
         this.network = network;
+        this.random = random;
+        this.folder = folder;
+        this.resources = resources;
         ids = new Ids(scheduler, new Random(random.nextLong()));
         for (int i = 0; i <= shards; i++) {
-            String name = i == 0 ? "config" : "shard" + (i - 1);
-            members.add(MemberProcess.start(
-                    settings(),
-                    new MemberProcess.Settings(
-                            i == 0 ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
-                            folder.resolve(name),
-                            name,
-                            false,
-                            resources,
-                            OplogTruncator.Limits.DEFAULT,
-                            0,
-                            Balancer.Limits.DEFAULT,
-                            (_, state, noOp, _) -> {
-                                SimulatedGroup group = new SimulatedGroup(state, noOp, scheduler, random);
-                                groups.add(group);
-                                return group;
-                            })));
+            members.add(startMember(i, ports.incrementAndGet()));
         }
         // Every other shard receives even the smallest range as a table file.
         for (int i = 1; i < shards; i += 2) {
@@ -105,7 +95,8 @@ final class World implements AutoCloseable {
         mutations = new Mutations(
                 mutant,
                 scheduler,
-                members.subList(1, members.size()).stream()
+                network,
+                () -> members.subList(1, members.size()).stream()
                         .map(MemberProcess::member)
                         .toList());
         failures = new Failures(scheduler, network, groups, mutations);
@@ -126,6 +117,42 @@ final class World implements AutoCloseable {
                         "config",
                         BsonDocument.parse(
                                 "{update: 'settings', updates: [{q: {_id: 'balanceByLoad'}, u: {$set: {enabled: false}}}]}"));
+    }
+
+    /** Starts the config server for index 0, and otherwise a shard. */
+    private MemberProcess startMember(int index, int port) {
+        String name = index == 0 ? "config" : "shard" + (index - 1);
+        return MemberProcess.start(
+                settings(port),
+                new MemberProcess.Settings(
+                        index == 0 ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
+                        folder.resolve(name),
+                        name,
+                        false,
+                        resources,
+                        OplogTruncator.Limits.DEFAULT,
+                        0,
+                        Balancer.Limits.DEFAULT,
+                        (_, state, noOp, _) -> {
+                            SimulatedGroup group = new SimulatedGroup(state, noOp, scheduler, random);
+                            if (index < groups.size()) {
+                                groups.set(index, group);
+                            } else {
+                                groups.add(group);
+                            }
+                            return group;
+                        }));
+    }
+
+    /** Returns the config server for index 0, and otherwise a shard. */
+    MemberProcess member(int index) {
+        return members.get(index);
+    }
+
+    /** Replaces a {@link #member} by a new process with the same address and data, and default parameters. */
+    void restartMember(int index) {
+        members.get(index).close();
+        members.set(index, startMember(index, index + 1));
     }
 
     /** Starts another router and returns a client of it. */

@@ -1,0 +1,144 @@
+package io.ostraka.acceptance.combination;
+
+import static io.ostraka.acceptance.combination.Action.ALWAYS;
+import static io.ostraka.acceptance.combination.Action.SHARDED;
+import static io.ostraka.acceptance.combination.Json.json;
+
+import io.ostraka.core.error.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/** The actions that split, merge and move chunks, by hand or through the balancer. */
+final class ChunkActions {
+    private static final String ZONE = "zone";
+
+    static final Action MOVE = new Action("move a chunk", 10, "moveChunk moveRange", SHARDED, ChunkActions::move);
+
+    static final List<Action> ALL = List.of(
+            new Action("split", 5, "split", SHARDED, ChunkActions::split),
+            new Action("merge", 2, "mergeChunks mergeAllChunksOnShard", SHARDED, ChunkActions::merge),
+            MOVE,
+            new Action("clear a jumbo flag", 1, "clearJumboFlag", SHARDED, ChunkActions::clearJumboFlag),
+            new Action("block migrations", 1, "setAllowMigrations", SHARDED, ChunkActions::toggleMigrations),
+            new Action("defragment", 1, "configureCollectionBalancing", SHARDED, ChunkActions::defragment),
+            new Action(
+                    "balance a zone",
+                    2,
+                    "addShardToZone removeShardFromZone updateZoneKeyRange",
+                    SHARDED,
+                    ChunkActions::balanceZone),
+            new Action("balance", 3, "balancerStart balancerStop", ALWAYS, ChunkActions::balance));
+
+    private ChunkActions() {}
+
+    private static BsonDocument anyChunk(Turn turn) {
+        return turn.pick(turn.cluster().chunks(turn.slot()));
+    }
+
+    private static BsonDocument onChunk(Turn turn, String command, BsonDocument chunk) {
+        return json("{%s: '%s', bounds: [%s, %s]}", command, turn.slot(), chunk.get("min"), chunk.get("max"));
+    }
+
+    private static void split(Turn turn) {
+        for (int i = turn.random().nextInt(3); i >= 0; i--) {
+            turn.cluster().attempt("admin", onChunk(turn, "split", anyChunk(turn)), ErrorCode.CANNOT_SPLIT);
+        }
+    }
+
+    private static void merge(Turn turn) {
+        List<BsonDocument> chunks = turn.cluster().chunks(turn.slot());
+        int first = turn.random().nextInt(chunks.size());
+        BsonDocument chunk = chunks.get(first);
+        if (first + 1 < chunks.size() && chunks.get(first + 1).get("shard").equals(chunk.get("shard"))) {
+            turn.cluster()
+                    .attempt(
+                            "admin",
+                            onChunk(
+                                    turn,
+                                    "mergeChunks",
+                                    chunk.append("max", chunks.get(first + 1).get("max"))));
+        } else {
+            turn.cluster()
+                    .attempt(
+                            "admin", json("{mergeAllChunksOnShard: '%s', shard: %s}", turn.slot(), chunk.get("shard")));
+        }
+    }
+
+    private static void move(Turn turn) {
+        BsonDocument chunk = anyChunk(turn);
+        boolean waits = turn.random().nextInt(3) == 0;
+        BsonDocument command = turn.random().nextBoolean()
+                ? json(
+                        "{moveRange: '%s', min: %s, toShard: '%s', waitForDelete: %b, forceJumbo: true}",
+                        turn.slot(), chunk.get("min"), turn.anyShard(), waits)
+                : onChunk(turn, "moveChunk", chunk)
+                        .append("to", new BsonString(turn.anyShard()))
+                        .append("_waitForDelete", BsonBoolean.valueOf(waits))
+                        .append("forceJumbo", BsonBoolean.TRUE);
+        ErrorCode[] refusals = turn.collection().blocksMigrations
+                ? new ErrorCode[] {ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS}
+                : new ErrorCode[0];
+        turn.underLoad(() -> turn.cluster().attempt("admin", command, refusals));
+    }
+
+    private static void clearJumboFlag(Turn turn) {
+        turn.cluster().attempt("admin", onChunk(turn, "clearJumboFlag", anyChunk(turn)));
+    }
+
+    static void toggleMigrations(Turn turn) {
+        boolean allows = turn.collection().blocksMigrations;
+        if (turn.cluster()
+                .attempt("admin", json("{setAllowMigrations: '%s', allowMigrations: %b}", turn.slot(), allows))) {
+            turn.collection().blocksMigrations = !allows;
+        }
+    }
+
+    private static void defragment(Turn turn) {
+        turn.cluster()
+                .attempt(
+                        "admin", json("{configureCollectionBalancing: '%s', defragmentCollection: true}", turn.slot()));
+        balance(turn);
+    }
+
+    /** Lets the balancer move a chunk into a zone, and removes the zone again. */
+    private static void balanceZone(Turn turn) {
+        Cluster cluster = turn.cluster();
+        BsonDocument chunk = anyChunk(turn);
+        String shard = turn.anyShard();
+        String range = "{updateZoneKeyRange: '%s', min: %s, max: %s, zone: %s}";
+        cluster.admin(json("{addShardToZone: '%s', zone: '%s'}", shard, ZONE));
+        if (cluster.attempt("admin", json(range, turn.slot(), chunk.get("min"), chunk.get("max"), "'" + ZONE + "'"))) {
+            balance(turn);
+            cluster.admin(json(range, turn.slot(), chunk.get("min"), chunk.get("max"), "null"));
+        }
+        cluster.admin(json("{removeShardFromZone: '%s', zone: '%s'}", shard, ZONE));
+    }
+
+    /** Runs the balancer until it has nothing to do. It is off otherwise, so that members can be compared at rest. */
+    private static void balance(Turn turn) {
+        Cluster cluster = turn.cluster();
+        List<Slot> balanced = turn.model().allowsMigrations() ? sharded(turn.model()) : List.of();
+        turn.underLoad(() -> withBalancer(cluster, () -> balanced.forEach(slot -> awaitCompliance(cluster, slot))));
+    }
+
+    static List<Slot> sharded(Model model) {
+        return Slot.ALL.stream()
+                .filter(slot -> Optional.ofNullable(model.collections.get(slot))
+                        .filter(CollectionModel::isSharded)
+                        .isPresent())
+                .toList();
+    }
+
+    static boolean withBalancer(Cluster cluster, Runnable work) {
+        cluster.admin(json("{balancerStart: 1}"));
+        work.run();
+        return cluster.admin(json("{balancerStop: 1}")).containsKey("ok");
+    }
+
+    private static void awaitCompliance(Cluster cluster, Slot slot) {
+        cluster.eventually(() -> FinalState.assertCompliant(cluster, slot));
+    }
+}

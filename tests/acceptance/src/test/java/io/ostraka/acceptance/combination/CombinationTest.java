@@ -1,0 +1,98 @@
+package io.ostraka.acceptance.combination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.simulation.Mutant;
+import io.ostraka.acceptance.support.TestSize;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs generated combinations of features. A failure reports its seed and the shortest commands that were found to repeat it. */
+class CombinationTest {
+    private static final String SEED = "combination.seed";
+    private static final List<Action> REAL_ONLY =
+            List.of(ShapeActions.CHANGE_SEARCH_INDEX, MaintenanceActions.RESYNC, MaintenanceActions.BACK_UP);
+    private static final Setup.Cleanup PROMPT_CLEANUP = new Setup.Cleanup(2, 1);
+    private static final Duration MAX_SHRINKING = Duration.ofMinutes(4);
+    private static final int MAX_MUTANT_SEEDS = 1_000;
+
+    @Test
+    void everyActionAgreesWithTheModelInTheSimulation() {
+        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+        List<Action> actions = Action.all().stream()
+                .filter(action -> !REAL_ONLY.contains(action))
+                .toList();
+        assertPasses(setup, Run.cover(setup, actions));
+    }
+
+    @Test
+    void everyMemberAndABackupAgreeWithTheModel() {
+        Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+        List<Action> actions =
+                Stream.concat(REAL_ONLY.stream(), Stream.of(ChunkActions.MOVE)).toList();
+        assertPasses(setup, Run.cover(setup, actions));
+    }
+
+    /** The property {@code combination.minutes} sets how long new seeds start. A given seed runs alone by default. */
+    @Test
+    @Tag("long")
+    void freshSeedsAgreeWithTheModel() {
+        long first = TestSize.seed(SEED, 0);
+        int minutes =
+                Integer.getInteger("combination.minutes", Long.getLong(SEED) != null ? 0 : TestSize.ofLong(5, 60));
+        long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
+        long seed = first;
+        do {
+            Setup setup = Setup.draw(seed++);
+            System.out.println(setup);
+            assertPasses(setup, Run.generate(setup, Mutant.NONE));
+        } while (System.nanoTime() - end < 0);
+    }
+
+    @Test
+    @Tag("long")
+    void anOplogReadThatHidesDocumentsIsFoundAndShrunk() {
+        Mutant mutant = Mutant.OPLOG_READ_CACHES_MISSES;
+        long first = TestSize.seed(SEED, 0);
+        for (long seed = first; seed < first + MAX_MUTANT_SEEDS; seed++) {
+            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+            Run.Outcome outcome = Run.generate(setup, mutant);
+            if (outcome.failure().isPresent()) {
+                Run.Outcome shrunk = shrink(setup, mutant, outcome);
+                System.out.println(setup + "\n" + shrunk.transcript());
+                assertThat(shrunk.steps().size())
+                        .as("%s", setup)
+                        .isLessThan(outcome.steps().size());
+                assertPasses(setup, Run.replay(setup, Mutant.NONE, shrunk.steps()));
+                return;
+            }
+        }
+        throw new AssertionError("No seed from " + first + " found the mutant");
+    }
+
+    private static void assertPasses(Setup setup, Run.Outcome outcome) {
+        if (outcome.failure().isPresent()) {
+            Run.Outcome shrunk = shrink(setup, Mutant.NONE, outcome);
+            throw new AssertionError(
+                    setup + " failed after " + outcome.steps().size() + " steps. These commands fail too:\n"
+                            + shrunk.transcript(),
+                    shrunk.failure().orElseThrow());
+        }
+    }
+
+    /** Returns the shortest failing run, because one on real replica sets may not fail again. */
+    private static Run.Outcome shrink(Setup setup, Mutant mutant, Run.Outcome original) {
+        long end = System.nanoTime() + MAX_SHRINKING.toNanos();
+        return Shrinker.shrink(
+                original,
+                Run.Outcome::steps,
+                steps -> Optional.of(steps)
+                        .filter(_ -> System.nanoTime() - end < 0)
+                        .map(shorter -> Run.replay(setup, mutant, shorter))
+                        .filter(outcome -> outcome.failsLike(original)));
+    }
+}

@@ -1,0 +1,214 @@
+package io.ostraka.acceptance.combination;
+
+import static io.ostraka.acceptance.combination.Action.EXISTS;
+import static io.ostraka.acceptance.combination.Action.SHARDED;
+import static io.ostraka.acceptance.combination.Action.UNSHARDED;
+import static io.ostraka.acceptance.combination.Json.json;
+
+import io.ostraka.acceptance.support.Layouts;
+import io.ostraka.core.error.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/** The actions that give a collection a shard key, change it or remove it. */
+final class KeyActions {
+    private static final Predicate<Turn> REVERSIBLE =
+            EXISTS.and(turn -> turn.collection().previousKey.isPresent());
+
+    private static final List<String> KEYS = List.of(
+            "{k: 1}",
+            "{k: 'hashed'}",
+            "{k: 1, t: 1}",
+            "{_id: 1}",
+            "{_id: 'hashed'}",
+            "{k: 1, _id: 1}",
+            "{g: 1, k: 'hashed'}",
+            "{'nested.x': 1, u: 1}");
+    private static final List<String> SERIES_KEYS = List.of("{k: 1}", "{k: 'hashed'}", "{k: 1, t: 1}", "{t: 1}");
+
+    static final List<Action> ALL = List.of(
+            new Action("shard", 5, "shardCollection", UNSHARDED, KeyActions::shard),
+            new Action("shard with a default", 1, "setShardKey", EXISTS, KeyActions::setDefault),
+            new Action("colocate", 2, "", SHARDED, KeyActions::colocate),
+            new Action("refine", 2, "refineCollectionShardKey", SHARDED, KeyActions::refine),
+            new Action("reshard", 3, "reshardCollection", SHARDED, turn -> changeKey(turn, resharding(turn))),
+            new Action("reshard reversibly", 4, "", SHARDED, KeyActions::reshardReversibly),
+            new Action(
+                    "interrupt a resharding",
+                    1,
+                    "abortReshardCollection commitReshardCollection",
+                    SHARDED.and(REVERSIBLE.negate()),
+                    KeyActions::interruptResharding),
+            new Action(
+                    "abort a move",
+                    1,
+                    "abortMoveCollection abortUnshardCollection",
+                    EXISTS.and(REVERSIBLE.negate()),
+                    KeyActions::abortMove),
+            new Action("revert", 12, "revertReshardCollection", REVERSIBLE, KeyActions::revert),
+            new Action("finalize", 6, "finalizeReshardCollection", REVERSIBLE, KeyActions::finalizeResharding),
+            new Action("unshard", 2, "unshardCollection", SHARDED, KeyActions::unshard),
+            new Action("move the collection", 4, "moveCollection", UNSHARDED, KeyActions::moveCollection),
+            new Action("untrack", 1, "untrackUnshardedCollection", UNSHARDED, KeyActions::untrack));
+
+    private KeyActions() {}
+
+    private static BsonDocument drawKey(Turn turn) {
+        return json(turn.pick(turn.collection().isTimeSeries() ? SERIES_KEYS : KEYS));
+    }
+
+    /** Returns a command with a key, which has the simple collation, and with a drawn layout. */
+    private static BsonDocument withKey(Turn turn, String name, BsonDocument key) {
+        BsonDocument command = json("{%s: '%s', key: %s}", name, turn.slot(), key);
+        if (turn.collection().kind() == CollectionKind.COLLATED) {
+            command.put("collation", json("{locale: 'simple'}"));
+        }
+        if (!turn.collection().isTimeSeries() && turn.random().nextBoolean()) {
+            command.put("layout", new BsonString(Layouts.draw(turn.random())));
+        }
+        return command.append(
+                "globalUniqueIndexes", BsonBoolean.valueOf(turn.random().nextBoolean()));
+    }
+
+    private static void indexKey(Turn turn, BsonDocument key) {
+        if (turn.collection().size() > 0 && !key.equals(json("{_id: 1}"))) {
+            turn.cluster()
+                    .attempt(
+                            turn.database(),
+                            json(
+                                    "{createIndexes: '%s', indexes: [{key: %s, name: '%s', collation: {locale: 'simple'}}]}",
+                                    turn.name(), key, key.toJson().replaceAll("\\W", "")));
+        }
+    }
+
+    static void shard(Turn turn) {
+        BsonDocument key = drawKey(turn);
+        indexKey(turn, key);
+        changeKey(turn, withKey(turn, "shardCollection", key));
+    }
+
+    private static boolean changeKey(Turn turn, BsonDocument command) {
+        boolean changed = turn.underLoad(() -> turn.cluster().attempt("admin", command));
+        if (changed) {
+            turn.collection().shardKey = Optional.of(command.getDocument("key"));
+        }
+        return changed;
+    }
+
+    private static void setDefault(Turn turn) {
+        BsonDocument key = turn.collection().shardKey.orElseGet(() -> json("{k: 1, _id: 1}"));
+        indexKey(turn, key);
+        changeKey(turn, json("{setShardKey: '%s', key: %s, default: {k: 2}}", turn.slot(), key));
+    }
+
+    private static void colocate(Turn turn) {
+        Turn other = turn.onAnother();
+        if (!other.exists()) {
+            return;
+        }
+        BsonDocument key = other.collection()
+                .shardKey
+                .orElseGet(() -> turn.collection().shardKey.orElseThrow());
+        indexKey(other, key);
+        BsonDocument command = withKey(other, "shardCollection", key);
+        command.keySet().retainAll(List.of("shardCollection", "key", "collation"));
+        boolean leaves = other.collection().isSharded() && turn.random().nextBoolean();
+        changeKey(
+                other,
+                command.append(
+                        "colocateWith",
+                        leaves ? BsonBoolean.FALSE : new BsonString(turn.slot().toString())));
+    }
+
+    private static void refine(Turn turn) {
+        BsonDocument key = turn.collection().shardKey.orElseThrow().clone();
+        key.putIfAbsent(turn.pick(List.of("t", "_id", "u")), new BsonInt32(1));
+        indexKey(turn, key);
+        changeKey(turn, json("{refineCollectionShardKey: '%s', key: %s}", turn.slot(), key));
+    }
+
+    private static BsonDocument resharding(Turn turn) {
+        return withKey(turn, "reshardCollection", drawKey(turn))
+                .append("forceRedistribution", BsonBoolean.TRUE)
+                .append("numInitialChunks", new BsonInt32(1 + turn.random().nextInt(5)));
+    }
+
+    private static void reshardReversibly(Turn turn) {
+        Optional<BsonDocument> previous = turn.collection().shardKey;
+        if (changeKey(turn, resharding(turn).append("reversible", BsonBoolean.TRUE))) {
+            turn.collection().previousKey = previous;
+        }
+    }
+
+    private static void interruptResharding(Turn turn) {
+        BsonDocument command = resharding(turn);
+        if (interrupt(turn, command, turn.pick(List.of("abortReshardCollection", "commitReshardCollection")))) {
+            turn.collection().shardKey = Optional.of(command.getDocument("key"));
+        }
+    }
+
+    private static void abortMove(Turn turn) {
+        boolean sharded = turn.collection().isSharded();
+        BsonDocument command = json(
+                "{%s: '%s', toShard: '%s'}",
+                sharded ? "unshardCollection" : "moveCollection", turn.slot(), turn.anyShard());
+        if (interrupt(turn, command, sharded ? "abortUnshardCollection" : "abortMoveCollection")) {
+            turn.collection().shardKey = Optional.empty();
+        }
+    }
+
+    /** Sends a second command as soon as a resharding has started. Returns whether the resharding succeeded. */
+    private static boolean interrupt(Turn turn, BsonDocument resharding, String interruption) {
+        Cluster cluster = turn.cluster();
+        CompletableFuture<Boolean> running = CompletableFuture.supplyAsync(
+                () -> cluster.attempt("admin", resharding, ErrorCode.RESHARD_COLLECTION_ABORTED),
+                Thread::startVirtualThread);
+        cluster.await(
+                "a resharding",
+                () -> running.isDone()
+                        || cluster.tracked(turn.slot())
+                                .filter(entry -> entry.containsKey("reshardingFields"))
+                                .isPresent());
+        cluster.attempt(
+                "admin",
+                json("{%s: '%s'}", interruption, turn.slot()),
+                ErrorCode.NO_SUCH_RESHARD_COLLECTION,
+                ErrorCode.RESHARD_COLLECTION_COMMITTED);
+        return running.join();
+    }
+
+    private static void revert(Turn turn) {
+        BsonDocument command = json("{revertReshardCollection: '%s'}", turn.slot());
+        turn.underLoad(() -> turn.cluster().admin(command).containsKey("ok"));
+        turn.collection().shardKey = turn.collection().previousKey;
+        turn.collection().previousKey = Optional.empty();
+    }
+
+    static void finalizeResharding(Turn turn) {
+        turn.cluster().admin(json("{finalizeReshardCollection: '%s'}", turn.slot()));
+        turn.collection().previousKey = Optional.empty();
+    }
+
+    private static void unshard(Turn turn) {
+        BsonDocument command = json("{unshardCollection: '%s', toShard: '%s'}", turn.slot(), turn.anyShard());
+        if (turn.underLoad(() -> turn.cluster().attempt("admin", command))) {
+            turn.collection().shardKey = Optional.empty();
+        }
+    }
+
+    private static void moveCollection(Turn turn) {
+        BsonDocument command = json("{moveCollection: '%s', toShard: '%s'}", turn.slot(), turn.anyShard());
+        turn.underLoad(() -> turn.cluster().attempt("admin", command));
+    }
+
+    private static void untrack(Turn turn) {
+        turn.cluster()
+                .attempt("admin", json("{untrackUnshardedCollection: '%s'}", turn.slot()), ErrorCode.OPERATION_FAILED);
+    }
+}

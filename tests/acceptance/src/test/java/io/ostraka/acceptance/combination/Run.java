@@ -1,0 +1,146 @@
+package io.ostraka.acceptance.combination;
+
+import static io.ostraka.acceptance.combination.Json.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.simulation.Deployment;
+import io.ostraka.acceptance.simulation.Mutant;
+import io.ostraka.acceptance.simulation.SimulatedDeployment;
+import io.ostraka.acceptance.support.CheckedModeReport;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Performs steps on a new cluster, and checks all readers after each. Single-use. */
+final class Run {
+    /** {@code steps} are those that were started. */
+    record Outcome(List<Step> steps, Transcript transcript, Optional<Throwable> failure) {
+        /** Whether both fail at the same place, which shrinking must preserve. */
+        boolean failsLike(Outcome other) {
+            return failure.isPresent() && origin().equals(other.origin());
+        }
+
+        private Optional<String> origin() {
+            return failure.stream()
+                    .flatMap(error -> Stream.iterate(error, Objects::nonNull, Throwable::getCause))
+                    .flatMap(error -> Arrays.stream(error.getStackTrace()))
+                    .map(StackTraceElement::getClassName)
+                    .filter(name -> name.startsWith(Run.class.getPackageName()))
+                    .findFirst();
+        }
+    }
+
+    private static final int MAX_COVERING_STEPS = 500;
+
+    private final Setup setup;
+    private final Model model;
+    private final Transcript transcript = new Transcript();
+    private final List<Step> steps = new ArrayList<>();
+    private Cluster cluster;
+    private Readers readers;
+
+    private Run(Setup setup) {
+        this.setup = setup;
+        model = new Model(setup.scale());
+    }
+
+    /** Draws each step from those that apply to the state that the previous ones left. */
+    static Outcome generate(Setup setup, Mutant mutant) {
+        return new Run(setup).execute(mutant, run -> {
+            StepGenerator generator = new StepGenerator(setup.seed());
+            generator.opening().forEach(run::perform);
+            for (int i = 0; i < setup.scale().steps(); i++) {
+                run.perform(generator.next(run::applies));
+            }
+            run.perform(new Step(FinalState.ACTION, Slot.ALL.getFirst(), setup.seed()));
+        });
+    }
+
+    /** Draws steps until each of the actions has run, and each of their commands has succeeded. */
+    static Outcome cover(Setup setup, List<Action> actions) {
+        return new Run(setup).execute(Mutant.NONE, run -> {
+            StepGenerator generator = new StepGenerator(setup.seed());
+            generator.opening().forEach(run::perform);
+            for (List<Action> pending = run.pending(actions); !pending.isEmpty(); pending = run.pending(actions)) {
+                assertThat(run.steps.size())
+                        .as(
+                                "the steps before %s succeed",
+                                pending.stream().map(Action::name).toList())
+                        .isLessThan(MAX_COVERING_STEPS);
+                run.perform(generator.toward(pending, run::applies));
+            }
+            run.perform(new Step(FinalState.ACTION, Slot.ALL.getFirst(), setup.seed()));
+        });
+    }
+
+    private List<Action> pending(List<Action> actions) {
+        return actions.stream()
+                .filter(action -> steps.stream().noneMatch(step -> step.action().equals(action))
+                        || !action.commandNames().allMatch(transcript.succeeded()::contains))
+                .toList();
+    }
+
+    /** Performs those of the given steps that apply. */
+    static Outcome replay(Setup setup, Mutant mutant, List<Step> steps) {
+        return new Run(setup).execute(mutant, run -> {
+            for (Step step : steps) {
+                if (run.applies(step)) {
+                    run.perform(step);
+                }
+            }
+        });
+    }
+
+    private Outcome execute(Mutant mutant, Consumer<Run> workload) {
+        Consumer<Deployment> onDeployment = deployment -> {
+            try (Cluster opened = new Cluster(deployment, setup, transcript)) {
+                start(opened);
+                workload.accept(this);
+            }
+        };
+        try {
+            if (setup.members() == 0) {
+                SimulatedDeployment.run(setup.seed(), mutant, onDeployment);
+            } else {
+                RealDeployment.run(setup.members(), onDeployment);
+            }
+            return new Outcome(steps, transcript, Optional.empty());
+        } catch (RuntimeException | AssertionError failure) {
+            String checks = CheckedModeReport.take();
+            return new Outcome(
+                    steps, transcript, Optional.of(checks.isEmpty() ? failure : new AssertionError(checks, failure)));
+        }
+    }
+
+    private void start(Cluster opened) {
+        cluster = opened;
+        Deployment deployment = cluster.deployment();
+        readers = new Readers(cluster, model);
+        deployment.replicaSets().forEach(name -> deployment.members(name).forEach(cluster::configure));
+        cluster.query("admin", json("{balancerStop: 1}"));
+        cluster.query(
+                "config",
+                json(
+                        "{update: 'settings', updates: [{q: {_id: 'chunksize'}, u: {$set: {value: %d}}, upsert: true}]}",
+                        setup.scale().chunkMegabytes()));
+    }
+
+    private Turn turn(Step step) {
+        return new Turn(cluster, model, step.slot(), Setup.randomOf(step.seed()));
+    }
+
+    private boolean applies(Step step) {
+        return step.action().applies().test(turn(step));
+    }
+
+    private void perform(Step step) {
+        steps.add(step);
+        step.action().perform().accept(turn(step));
+        readers.check(Setup.randomOf(~step.seed()));
+        assertThat(CheckedModeReport.take()).isEmpty();
+    }
+}

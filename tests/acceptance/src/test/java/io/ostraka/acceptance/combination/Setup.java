@@ -1,0 +1,61 @@
+package io.ostraka.acceptance.combination;
+
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * The settings that a seed draws for a whole run.
+ *
+ * @param members the members of each real shard, or 0 for the simulation
+ * @param ingestsSmallRanges whether even the smallest range migrates as a table file
+ */
+record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean ingestsSmallRanges) {
+    /**
+     * Larger scales reach the mechanisms that have thresholds, such as sealing, splitting and size estimates.
+     *
+     * @param batch the documents that a collection starts with
+     * @param keys the distinct values of the field {@code k}
+     */
+    record Scale(int batch, int paddingBytes, int keys, int chunkMegabytes, int steps) {
+        static final Scale SMALL = new Scale(60, 30, 6, 1, 40);
+        static final Scale MEDIUM = new Scale(1_200, 2_000, 40, 1, 20);
+        static final Scale LARGE = new Scale(21_000, 700, 60, 8, 3);
+
+        /** Returns the kinds of collection to draw from. The large scale is slow, so it covers only the two ways to store rows. */
+        List<CollectionKind> kinds() {
+            List<CollectionKind> common = List.of(CollectionKind.PLAIN, CollectionKind.TIME_SERIES);
+            return equals(LARGE)
+                    ? common
+                    : Stream.concat(common.stream(), Stream.of(CollectionKind.values()))
+                            .toList();
+        }
+
+        long chunkBytes() {
+            return (long) chunkMegabytes << 20;
+        }
+    }
+
+    /** Orphans are purged without undo records only if their delay exceeds the snapshot history. */
+    record Cleanup(int orphanDelaySeconds, int historySeconds) {}
+
+    /** One seed in eight runs on real replica sets, which takes many times longer. */
+    static Setup draw(long seed) {
+        return draw(seed, seed % 8 != 0 ? 0 : seed % 32 == 0 ? 1 : 3);
+    }
+
+    static Setup draw(long seed, int members) {
+        Random random = randomOf(seed);
+        int size = random.nextInt(10);
+        Scale scale = size < 6 ? Scale.SMALL : size < 8 ? Scale.MEDIUM : Scale.LARGE;
+        List<Cleanup> cleanups = List.of(
+                new Cleanup(0, 300), new Cleanup(0, 0), new Cleanup(2, 1), new Cleanup(members == 0 ? 40 : 1, 30));
+        return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(3) > 0);
+    }
+
+    /** Returns a generator whose first values differ between neighboring seeds. */
+    static Random randomOf(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+}
