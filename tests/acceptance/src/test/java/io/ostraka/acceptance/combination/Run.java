@@ -53,7 +53,7 @@ final class Run {
         return new Run(setup).execute(mutant, run -> {
             StepGenerator generator = new StepGenerator(setup.seed());
             generator.opening().forEach(run::perform);
-            for (int i = 0; i < setup.scale().steps(); i++) {
+            for (int i = 0; i < setup.steps(); i++) {
                 run.perform(generator.next(run::applies));
             }
             run.perform(new Step(FinalState.ACTION, Slot.ALL.getFirst(), setup.seed()));

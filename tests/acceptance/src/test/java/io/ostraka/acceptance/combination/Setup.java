@@ -54,6 +54,11 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(3) > 0);
     }
 
+    /** Returns the number of drawn steps. Reading every member makes a real step several times slower. */
+    int steps() {
+        return members > 1 ? Math.ceilDiv(scale.steps(), 2) : scale.steps();
+    }
+
     /** Returns a generator whose first values differ between neighboring seeds. */
     static Random randomOf(long seed) {
         return new Random(new SplittableRandom(seed).nextLong());

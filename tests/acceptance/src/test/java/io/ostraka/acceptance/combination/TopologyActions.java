@@ -7,15 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.simulation.Deployment;
 import java.util.List;
-import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /** The actions that move databases, and add, drain and remove shards. The config servers can be a shard too. */
 final class TopologyActions {
-    private static final Predicate<Turn> CAN_DRAIN =
-            turn -> turn.model().allowsMigrations() && turn.cluster().shards().size() > 1;
-
     static final List<Action> ALL = List.of(
             new Action("create the database", 1, "enableSharding", ALWAYS, TopologyActions::createDatabase),
             new Action("move the database", 8, "movePrimary", EXISTS, TopologyActions::movePrimary),
@@ -23,13 +19,13 @@ final class TopologyActions {
                     "remove a shard",
                     4,
                     "removeShard transitionToDedicatedConfigServer",
-                    CAN_DRAIN,
+                    TopologyActions::canDrain,
                     TopologyActions::removeShard),
             new Action(
                     "drain a shard",
                     2,
                     "startShardDraining stopShardDraining commitShardRemoval",
-                    CAN_DRAIN,
+                    TopologyActions::canDrain,
                     TopologyActions::drain),
             new Action(
                     "add a shard",
@@ -39,6 +35,10 @@ final class TopologyActions {
                     turn -> addShard(turn.cluster(), turn.pick(absent(turn.cluster())))));
 
     private TopologyActions() {}
+
+    private static boolean canDrain(Turn turn) {
+        return turn.model().allowsMigrations() && turn.cluster().shards().size() > 1;
+    }
 
     private static void createDatabase(Turn turn) {
         turn.cluster().admin(json("{enableSharding: '%s'}", turn.database()));
