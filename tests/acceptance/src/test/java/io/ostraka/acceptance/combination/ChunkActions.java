@@ -49,6 +49,9 @@ final class ChunkActions {
     }
 
     private static void merge(Turn turn) {
+        if (turn.random().nextBoolean()) {
+            split(turn);
+        }
         List<BsonDocument> chunks = turn.cluster().chunks(turn.slot());
         int first = turn.random().nextInt(chunks.size());
         BsonDocument chunk = chunks.get(first);

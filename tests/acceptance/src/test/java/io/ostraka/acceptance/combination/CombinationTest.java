@@ -20,21 +20,26 @@ class CombinationTest {
     private static final Duration MAX_SHRINKING = Duration.ofMinutes(4);
     private static final int MAX_MUTANT_SEEDS = 1_000;
 
+    /** The long suite also repeats each action until all its commands have succeeded. */
+    private static final boolean UNTIL_SUCCESS = TestSize.of(0, 1) == 1;
+
     @Test
+    @Tag("scaled")
     void everyActionAgreesWithTheModelInTheSimulation() {
         Setup setup = new Setup(1, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
         List<Action> actions = Action.all().stream()
                 .filter(action -> !REAL_ONLY.contains(action))
                 .toList();
-        assertPasses(setup, Run.cover(setup, actions));
+        assertPasses(setup, Run.cover(setup, actions, UNTIL_SUCCESS));
     }
 
     @Test
+    @Tag("scaled")
     void everyMemberAndABackupAgreeWithTheModel() {
         Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
         List<Action> actions =
                 Stream.concat(REAL_ONLY.stream(), Stream.of(ChunkActions.MOVE)).toList();
-        assertPasses(setup, Run.cover(setup, actions));
+        assertPasses(setup, Run.cover(setup, actions, UNTIL_SUCCESS));
     }
 
     /** The property {@code combination.minutes} sets how long new seeds start. A given seed runs alone by default. */

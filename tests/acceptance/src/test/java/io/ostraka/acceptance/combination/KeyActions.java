@@ -55,7 +55,7 @@ final class KeyActions {
             new Action("finalize", 6, "finalizeReshardCollection", REVERSIBLE, KeyActions::finalizeResharding),
             new Action("unshard", 2, "unshardCollection", SHARDED, KeyActions::unshard),
             new Action("move the collection", 4, "moveCollection", UNSHARDED, KeyActions::moveCollection),
-            new Action("untrack", 1, "untrackUnshardedCollection", UNSHARDED, KeyActions::untrack));
+            new Action("untrack", 2, "untrackUnshardedCollection", UNSHARDED, KeyActions::untrack));
 
     private KeyActions() {}
 

@@ -34,7 +34,7 @@ final class Run {
         }
     }
 
-    private static final int MAX_COVERING_STEPS = 500;
+    private static final int MAX_COVERING_STEPS = 400;
 
     private final Setup setup;
     private final Model model;
@@ -60,12 +60,14 @@ final class Run {
         });
     }
 
-    /** Draws steps until each of the actions has run, and each of their commands has succeeded. */
-    static Outcome cover(Setup setup, List<Action> actions) {
+    /** Draws steps until each of the actions has run. With {@code untilSuccess}, each of their commands must have succeeded too. */
+    static Outcome cover(Setup setup, List<Action> actions, boolean untilSuccess) {
         return new Run(setup).execute(Mutant.NONE, run -> {
             StepGenerator generator = new StepGenerator(setup.seed());
             generator.opening().forEach(run::perform);
-            for (List<Action> pending = run.pending(actions); !pending.isEmpty(); pending = run.pending(actions)) {
+            for (List<Action> pending = run.pending(actions, untilSuccess);
+                    !pending.isEmpty();
+                    pending = run.pending(actions, untilSuccess)) {
                 assertThat(run.steps.size())
                         .as(
                                 "the steps before %s succeed",
@@ -77,10 +79,10 @@ final class Run {
         });
     }
 
-    private List<Action> pending(List<Action> actions) {
+    private List<Action> pending(List<Action> actions, boolean untilSuccess) {
         return actions.stream()
                 .filter(action -> steps.stream().noneMatch(step -> step.action().equals(action))
-                        || !action.commandNames().allMatch(transcript.succeeded()::contains))
+                        || (untilSuccess && !action.commandNames().allMatch(transcript.succeeded()::contains)))
                 .toList();
     }
 

@@ -52,7 +52,7 @@ final class StepGenerator {
                 .filter(action -> action.weight() >= FREQUENT_WEIGHT)
                 .toList();
         while (true) {
-            List<Action> choices = random.nextInt(6) > 0 ? wanted : frequent;
+            List<Action> choices = random.nextInt(10) > 0 ? wanted : frequent;
             Action action = choices.get(random.nextInt(choices.size()));
             Step step = new Step(action, Slot.ALL.get(random.nextInt(Slot.ALL.size())), random.nextLong());
             if (applies.test(step)) {

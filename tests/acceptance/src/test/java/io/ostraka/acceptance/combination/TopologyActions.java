@@ -29,7 +29,7 @@ final class TopologyActions {
                     TopologyActions::drain),
             new Action(
                     "add a shard",
-                    5,
+                    8,
                     "addShard transitionFromDedicatedConfigServer",
                     turn -> !absent(turn.cluster()).isEmpty(),
                     turn -> addShard(turn.cluster(), turn.pick(absent(turn.cluster())))));
