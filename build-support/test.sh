@@ -76,22 +76,22 @@ rm -f tests/acceptance/target-npm.log
 
 log=$(mktemp)
 times=$(mktemp)
-if [ "$lint" = true ]; then
-  # The linter runs beside the acceptance tests. Maven writes this file once everything is compiled.
-  compiled=tests/acceptance/target/classpath
-  rm -f "$compiled"
-  (
-    until [ -s "$compiled" ]; do kill -0 $$ || exit 1; sleep 1; done
-    exec nice bash build-support/lint/check.sh
-  ) > "$log.lint" 2>&1 &
-  linter=$!
-fi
 huge_pages="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off"
-MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages ${MAVEN_OPTS:-}" \
-  "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
+maven() {
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages ${MAVEN_OPTS:-}" \
+    "$mvn" -B -ntp "$@"
+}
+if [ "$lint" = true ]; then
+  # The linter needs all classes. Compiling them first lets it use the core that the chain of module tests leaves idle.
+  maven -Dquick test-compile "$@" || exit
+  nice bash build-support/lint/check.sh > "$log.lint" 2>&1 &
+  linter=$!
+  # Incremental compilation would take each new jar for a changed dependency, and compile everything again.
+  set -- -Dmaven.compiler.useIncrementalCompilation=false "$@"
+fi
+maven verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
 status=${PIPESTATUS[0]}
 if [ "$lint" = true ]; then
-  [ -s "$compiled" ] || kill "$linter"
   wait "$linter" || { status=1; lint=failed; }
   cat "$log.lint"
 fi
