@@ -99,6 +99,14 @@ final class ChunkActions {
         }
     }
 
+    static void setChunkSize(Cluster cluster, int megabytes) {
+        cluster.write(
+                "config",
+                json(
+                        "{update: 'settings', updates: [{q: {_id: 'chunksize'}, u: {$set: {value: %d}}, upsert: true}]}",
+                        megabytes));
+    }
+
     private static void defragment(Turn turn) {
         turn.cluster()
                 .attempt(

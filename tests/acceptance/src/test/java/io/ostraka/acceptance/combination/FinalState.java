@@ -41,10 +41,12 @@ final class FinalState {
             if (turn.collection().blocksMigrations) {
                 ChunkActions.toggleMigrations(turn);
             }
-            if (!turn.collection().isSharded()) {
-                KeyActions.shard(turn);
+            if (turn.random().nextInt(4) > 0) {
+                MaintenanceActions.compact(turn);
             }
+            KeyActions.shardIfPossible(turn);
         }
+        ChunkActions.setChunkSize(cluster, start.model().scale().chunkMegabytes());
         ChunkActions.withBalancer(
                 cluster, () -> ChunkActions.sharded(start.model()).forEach(slot -> awaitBalance(start.on(slot))));
         cluster.awaitNone("rangeDeletions");

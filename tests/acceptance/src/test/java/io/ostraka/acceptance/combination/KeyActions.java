@@ -88,9 +88,27 @@ final class KeyActions {
     }
 
     static void shard(Turn turn) {
+        changeKey(turn, sharding(turn));
+    }
+
+    /** Tries a few keys, without concurrent writes. */
+    static void shardIfPossible(Turn turn) {
+        for (int i = 0; i < 3 && !turn.collection().isSharded() && !turn.collection().isCapped; i++) {
+            BsonDocument command = sharding(turn).append("globalUniqueIndexes", BsonBoolean.TRUE);
+            if (turn.cluster().attempt("admin", command)) {
+                turn.collection().shardKey = Optional.of(command.getDocument("key"));
+            }
+        }
+    }
+
+    private static BsonDocument sharding(Turn turn) {
         BsonDocument key = drawKey(turn);
         indexKey(turn, key);
-        changeKey(turn, withKey(turn, "shardCollection", key));
+        BsonDocument command = withKey(turn, "shardCollection", key);
+        if (turn.collection().size() > 0) {
+            command.remove("layout");
+        }
+        return command;
     }
 
     private static boolean changeKey(Turn turn, BsonDocument command) {

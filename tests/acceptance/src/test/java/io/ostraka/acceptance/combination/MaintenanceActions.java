@@ -34,7 +34,7 @@ final class MaintenanceActions {
 
     private MaintenanceActions() {}
 
-    private static void compact(Turn turn) {
+    static void compact(Turn turn) {
         Cluster cluster = turn.cluster();
         for (String shard : cluster.shards()) {
             cluster.attempt(

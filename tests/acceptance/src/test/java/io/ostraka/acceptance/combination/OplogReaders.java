@@ -18,8 +18,12 @@ final class OplogReaders {
 
     static void check(Cluster cluster, Model model, String member, Random random) {
         BsonDocument find = json(
-                "{find: 'oplog.rs', filter: {op: {$ne: 'n'}}, skip: %d, limit: %d, $readPreference: {mode: 'nearest'}}",
-                random.nextBoolean() ? 0 : random.nextInt(MAX_ENTRIES), MAX_ENTRIES);
+                "{find: 'oplog.rs', filter: %s, skip: %d, limit: %d, $readPreference: {mode: 'nearest'}}",
+                random.nextBoolean()
+                        ? "{op: {$ne: 'n'}}"
+                        : "{op: 'i', ns: '" + Slot.ALL.get(random.nextInt(Slot.ALL.size())) + "'}",
+                random.nextBoolean() ? 0 : random.nextInt(MAX_ENTRIES),
+                MAX_ENTRIES);
         if (random.nextBoolean()) {
             find.put("sort", json("{$natural: -1}"));
         }

@@ -124,11 +124,9 @@ final class Run {
         readers = new Readers(cluster, model);
         deployment.replicaSets().forEach(name -> deployment.members(name).forEach(cluster::configure));
         cluster.query("admin", json("{balancerStop: 1}"));
-        cluster.query(
-                "config",
-                json(
-                        "{update: 'settings', updates: [{q: {_id: 'chunksize'}, u: {$set: {value: %d}}, upsert: true}]}",
-                        setup.scale().chunkMegabytes()));
+        if (setup.splitsEarly()) {
+            ChunkActions.setChunkSize(cluster, setup.scale().chunkMegabytes());
+        }
     }
 
     private Turn turn(Step step) {

@@ -51,7 +51,12 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         Scale scale = size < 6 ? Scale.SMALL : size < 8 ? Scale.MEDIUM : Scale.LARGE;
         List<Cleanup> cleanups = List.of(
                 new Cleanup(0, 300), new Cleanup(0, 0), new Cleanup(2, 1), new Cleanup(members == 0 ? 40 : 1, 30));
-        return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(3) > 0);
+        return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(4) > 0);
+    }
+
+    /** Whether the scale's chunk size applies from the start. Otherwise chunks stay whole until the end lowers it. */
+    boolean splitsEarly() {
+        return randomOf(seed + 1).nextInt(3) == 0;
     }
 
     /** Returns the number of drawn steps. Reading every member makes a real step several times slower. */

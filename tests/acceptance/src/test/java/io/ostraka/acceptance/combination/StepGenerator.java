@@ -1,8 +1,11 @@
 package io.ostraka.acceptance.combination;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 
@@ -14,7 +17,20 @@ final class StepGenerator {
     private static final int FAVORITE_FACTOR = 6;
     private static final int FREQUENT_WEIGHT = 4;
 
+    /** The actions that can undo each other. A move is undone by another move. */
+    private static final Map<String, String> OPPOSITES = Map.of(
+            "move a chunk", "move a chunk",
+            "move the collection", "move the collection",
+            "move the database", "move the database",
+            "remove a shard", "add a shard",
+            "drain a shard", "add a shard",
+            "shard", "unshard",
+            "reshard reversibly", "revert",
+            "split", "merge",
+            "create indexes", "drop an index");
+
     private final Random random;
+    private final Deque<Step> planned = new ArrayDeque<>();
     private final List<Action> weighted = new ArrayList<>();
     private final List<Step> earlier = new ArrayList<>();
 
@@ -22,7 +38,7 @@ final class StepGenerator {
         random = Setup.randomOf(~seed);
         for (Action action : Action.all()) {
             int draw = random.nextInt(10);
-            int factor = draw == 0 ? FAVORITE_FACTOR : draw < 6 || action.equals(ShapeActions.CREATE) ? 1 : 0;
+            int factor = draw == 0 ? FAVORITE_FACTOR : draw < 7 || action.equals(ShapeActions.CREATE) ? 1 : 0;
             weighted.addAll(Collections.nCopies(action.weight() * factor, action));
         }
     }
@@ -38,12 +54,35 @@ final class StepGenerator {
     }
 
     Step next(Predicate<Step> applies) {
+        while (!planned.isEmpty()) {
+            Step step = planned.removeFirst();
+            if (applies.test(step)) {
+                return step;
+            }
+        }
         Step step = draw();
         while (!applies.test(step)) {
             step = draw();
         }
         earlier.add(step);
+        if (random.nextBoolean()) {
+            planReturn(step);
+        }
         return step;
+    }
+
+    /** Plans to go back from a step that has an opposite, to write, and to take the step again. */
+    private void planReturn(Step step) {
+        String opposite = OPPOSITES.get(step.action().name());
+        if (opposite != null) {
+            Action back = Action.all().stream()
+                    .filter(action -> action.name().equals(opposite))
+                    .findFirst()
+                    .orElseThrow();
+            planned.add(new Step(back, step.slot(), random.nextLong()));
+            planned.add(new Step(WriteActions.MIXED, step.slot(), random.nextLong()));
+            planned.add(step);
+        }
     }
 
     /** Returns a step of one of the wanted actions, or of a frequent one, which may change the state so that they succeed. */

@@ -14,7 +14,7 @@ import org.bson.BsonString;
 final class TopologyActions {
     static final List<Action> ALL = List.of(
             new Action("create the database", 1, "enableSharding", ALWAYS, TopologyActions::createDatabase),
-            new Action("move the database", 8, "movePrimary", EXISTS, TopologyActions::movePrimary),
+            new Action("move the database", 12, "movePrimary", EXISTS, TopologyActions::movePrimary),
             new Action(
                     "remove a shard",
                     4,

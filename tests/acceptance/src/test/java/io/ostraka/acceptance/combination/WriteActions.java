@@ -28,6 +28,12 @@ final class WriteActions {
     private static final Predicate<Turn> TRANSACTIONAL = HAS_DOCUMENTS.and(turn -> !turn.collection().isCapped);
     private static final int MAX_INSERT_DOCUMENTS = 5_000;
 
+    static final Action MIXED = new Action("delete, update and insert", 0, "", EXISTS, turn -> {
+        deleteMany(turn);
+        updateMany(turn);
+        insertSome(turn);
+    });
+
     static final List<Action> ALL = List.of(
             new Action("insert", 5, "insert", EXISTS, WriteActions::insertSome),
             new Action("insert a duplicate", 2, "", HAS_DOCUMENTS, WriteActions::insertDuplicate),
