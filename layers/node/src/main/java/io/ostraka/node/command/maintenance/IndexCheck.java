@@ -3,13 +3,18 @@ package io.ostraka.node.command.maintenance;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
 /** Scans an index in key order, finds duplicates, and sums the hashes of its entries for each record range. Single-use. */
 @NullMarked
 final class IndexCheck {
+    private static final int MAX_HOLDERS = 10_000;
+    private static final ByteBuffer ANY_SHARD_KEY = ByteBuffer.allocate(0);
+
     final Findings findings = new Findings();
 
     private final View view;
@@ -24,6 +32,10 @@ final class IndexCheck {
     private final IndexEntry index;
     private final RecordRanges ranges;
     private final long[] hashes;
+
+    /** The records with the current key, by their shard key if that lets them share an {@code _id}. */
+    private final Map<ByteBuffer, RecordId> holders = new HashMap<>();
+
     private long entries;
 
     IndexCheck(View view, ReadableCollection collection, IndexEntry index, RecordRanges ranges) {
@@ -46,7 +58,6 @@ final class IndexCheck {
 
     void run(ScanWorkers.Worker worker, long documents) {
         index.checkReadable();
-        boolean unique = index.isUnique() && (!index.definition().isId() || Lookup.isUnique(collection));
         byte[] previousKey = null;
         RecordId previous = null;
         try (Rows rows = index.store().sequentialRows(view.store())) {
@@ -57,15 +68,20 @@ final class IndexCheck {
                 entries++;
                 RecordId id = IndexStore.recordId(entry);
                 hashes[ranges.find(id)] += hash(entry);
-                if (!unique) {
+                if (!index.isUnique()) {
                     continue;
                 }
                 byte[] key = IndexStore.keyString(entry);
-                if (previous != null && Arrays.equals(key, previousKey) && isOwned(previous)) {
-                    if (!isOwned(id)) {
-                        continue;
+                if (previous != null && Arrays.equals(key, previousKey)) {
+                    if (holders.size() >= MAX_HOLDERS) {
+                        holders.clear();
                     }
-                    reportDuplicate(previous, id, new KeyString(key, index.typeBits(rows)));
+                    if (holders.isEmpty()) {
+                        var _ = claim(previous);
+                    }
+                    claim(id).ifPresent(first -> reportDuplicate(first, id, new KeyString(key, index.typeBits(rows))));
+                } else if (!holders.isEmpty()) {
+                    holders.clear();
                 }
                 previousKey = key;
                 previous = id;
@@ -73,11 +89,18 @@ final class IndexCheck {
         }
     }
 
-    private boolean isOwned(RecordId id) {
-        return collection.ownership().isEmpty()
-                || view.document(collection, id)
-                        .filter(document -> View.owns(collection, document))
-                        .isPresent();
+    /** Records a holder of the current key, and returns the one that it duplicates. Orphans duplicate nothing. */
+    private Optional<RecordId> claim(RecordId id) {
+        Optional<Ownership> ownership = collection.ownership();
+        if (ownership.isEmpty()) {
+            return Optional.ofNullable(holders.put(ANY_SHARD_KEY, id));
+        }
+        boolean perShardKey = index.definition().isId() && !Lookup.isUnique(collection);
+        return view.document(collection, id)
+                .filter(document -> View.owns(collection, document))
+                .map(document ->
+                        perShardKey ? ByteBuffer.wrap(ownership.get().key().keyOfStored(document)) : ANY_SHARD_KEY)
+                .map(scope -> holders.put(scope, id));
     }
 
     private void reportDuplicate(RecordId first, RecordId second, KeyString key) {

@@ -4,22 +4,36 @@ import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.KeyRanges;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.RecordStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +89,35 @@ class ValidationTest {
 
             operation.kill(ErrorCode.INTERRUPTED.because("killed"));
             assertThatThrownBy(() -> validate(test, operation)).hasMessage("killed");
+        }
+    }
+
+    @Test
+    void documentsMayShareAnIdOnlyIfTheirShardKeysDiffer(@TempDir Path directory) {
+        try (TestMember test = new TestMember(directory)) {
+            ShardKey key = ShardKey.parse(BsonDocument.parse("{a: 1}"));
+            Ownership all = Ownership.of(
+                    key,
+                    new PlacementVersion(new Generation(new ObjectId(), new BsonTimestamp(1, 1)), 1, 0),
+                    KeyRanges.of(List.of(new KeyRange(key.lowest(), key.highest()))));
+            var definition =
+                    new CollectionWriter.Definition(Optional.empty(), new BsonDocument(), List.of(), Optional.of(all));
+            var _ = test.member().collections().create(USERS, definition, test.operation());
+            test.insert(USERS, "{_id: 0, a: 1}");
+
+            CollectionEntry collection = test.member().views().catalog().get(USERS);
+            Batch damage = test.member().engine().batch();
+            for (int number = 2; number <= 3; number++) {
+                RawDocument copy = TestMember.document("{_id: 0, a: " + (4 - number) + "}");
+                new RecordStore(collection.ident()).put(damage, RecordId.of(number), copy.toByteArray());
+                KeyString id = KeyString.of(copy.get("_id"));
+                collection.idIndex().store().put(damage, id.bytes(), RecordId.of(number), id.typeBits());
+            }
+            var _ = test.member().engine().write(damage);
+
+            assertThat(validate(test, test.operation()).errors())
+                    .filteredOn(error -> error.contains("duplicate"))
+                    .containsExactly("Unique index _id_ has a duplicate key in records 1 and 3: {\"key\": [0]}");
         }
     }
 
