@@ -187,13 +187,22 @@ public final class PlacementRefresher {
                 return;
             }
         }
-        Departures.record(atomicWrite, namespace.toString(), operation);
-        writer(operation).run(List.of(namespace, MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
-            if (AbandonedCopy.exists(evaluation.view(), namespace, placement)) {
-                evaluation.drop(namespace);
-            }
-            return null;
-        });
+        Departures.record(writer(operation), namespace.toString(), operation);
+        boolean dropped = writer(operation)
+                .run(List.of(namespace, MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+                    boolean exists = AbandonedCopy.exists(evaluation.view(), namespace, placement);
+                    if (exists) {
+                        evaluation.drop(namespace);
+                    }
+                    return exists;
+                });
+        if (dropped) {
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_001_162,
+                    "Dropped this shard's copy of {namespace}, which held only orphans",
+                    namespace);
+        }
     }
 
     /** No migration can be running yet in a generation that this shard has not recorded. */
@@ -282,7 +291,13 @@ public final class PlacementRefresher {
                 return;
             }
             if (placement.table().isEmpty()) {
-                if (before.isPresent() && (release || !before.get().isPrepared())) {
+                // Without its ownership, an abandoned copy that cannot be dropped yet would have no orphans.
+                boolean keepsOrphans = before.isPresent()
+                        && before.get().owned().isEmpty()
+                        && evaluation.view().totals(entry).unowned() > 0;
+                if (before.isPresent()
+                        && !keepsOrphans
+                        && (release || !before.get().isPrepared())) {
                     evaluation.setOwnership(namespace, Optional.empty());
                 }
                 return;
