@@ -7,6 +7,7 @@ import io.ostraka.acceptance.support.TestSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,11 +18,23 @@ class CombinationTest {
     private static final List<Action> REAL_ONLY =
             List.of(ShapeActions.CHANGE_SEARCH_INDEX, MaintenanceActions.RESYNC, MaintenanceActions.BACK_UP);
     private static final Setup.Cleanup PROMPT_CLEANUP = new Setup.Cleanup(2, 1);
-    private static final Duration MAX_SHRINKING = Duration.ofMinutes(4);
-    private static final int MAX_MUTANT_SEEDS = 1_000;
+    private static final Duration MAX_SHRINKING = Duration.ofMinutes(TestSize.of(1, 4));
+    private static final int MAX_MUTANT_SEEDS = 150;
 
-    /** The long suite also repeats each action until all its commands have succeeded. */
-    private static final boolean UNTIL_SUCCESS = TestSize.of(0, 1) == 1;
+    private static final Set<String> MAIN_COMMANDS = Set.of(
+            "shardCollection",
+            "moveChunk",
+            "movePrimary",
+            "moveCollection",
+            "reshardCollection",
+            "removeShard",
+            "createIndexes",
+            "createSearchIndexes");
+
+    /** A refused command changes nothing. The long suite repeats its actions until every command has succeeded. */
+    private static boolean mustSucceed(String command) {
+        return TestSize.of(0, 1) == 1 || MAIN_COMMANDS.contains(command);
+    }
 
     @Test
     @Tag("scaled")
@@ -30,7 +43,7 @@ class CombinationTest {
         List<Action> actions = Action.all().stream()
                 .filter(action -> !REAL_ONLY.contains(action))
                 .toList();
-        assertPasses(setup, Run.cover(setup, actions, UNTIL_SUCCESS));
+        assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
     }
 
     @Test
@@ -39,7 +52,7 @@ class CombinationTest {
         Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
         List<Action> actions =
                 Stream.concat(REAL_ONLY.stream(), Stream.of(ChunkActions.MOVE)).toList();
-        assertPasses(setup, Run.cover(setup, actions, UNTIL_SUCCESS));
+        assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
     }
 
     /** The property {@code combination.minutes} sets how long new seeds start. A given seed runs alone by default. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Performs steps on a new cluster, and checks all readers after each. Single-use. */
@@ -60,14 +61,14 @@ final class Run {
         });
     }
 
-    /** Draws steps until each of the actions has run. With {@code untilSuccess}, each of their commands must have succeeded too. */
-    static Outcome cover(Setup setup, List<Action> actions, boolean untilSuccess) {
+    /** Draws steps until each of the actions has run. Those of their commands that are {@code required} must have succeeded too. */
+    static Outcome cover(Setup setup, List<Action> actions, Predicate<String> required) {
         return new Run(setup).execute(Mutant.NONE, run -> {
             StepGenerator generator = new StepGenerator(setup.seed());
             generator.opening().forEach(run::perform);
-            for (List<Action> pending = run.pending(actions, untilSuccess);
+            for (List<Action> pending = run.pending(actions, required);
                     !pending.isEmpty();
-                    pending = run.pending(actions, untilSuccess)) {
+                    pending = run.pending(actions, required)) {
                 assertThat(run.steps.size())
                         .as(
                                 "the steps before %s succeed",
@@ -79,10 +80,10 @@ final class Run {
         });
     }
 
-    private List<Action> pending(List<Action> actions, boolean untilSuccess) {
+    private List<Action> pending(List<Action> actions, Predicate<String> required) {
         return actions.stream()
                 .filter(action -> steps.stream().noneMatch(step -> step.action().equals(action))
-                        || (untilSuccess && !action.commandNames().allMatch(transcript.succeeded()::contains)))
+                        || !action.commandNames().filter(required).allMatch(transcript.succeeded()::contains))
                 .toList();
     }
 

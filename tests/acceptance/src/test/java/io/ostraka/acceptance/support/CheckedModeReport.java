@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -34,8 +35,12 @@ public final class CheckedModeReport implements AfterEachCallback, AfterAllCallb
     /** Returns the failed checks since the previous call, or an empty string. */
     public static String take() {
         try {
-            String failures = Files.exists(FILE) ? Files.readString(FILE) : "";
-            Files.deleteIfExists(FILE);
+            if (!Files.exists(FILE)) {
+                return "";
+            }
+            // A failure that is reported meanwhile starts a new file.
+            Path taken = Files.move(FILE, Path.of(FILE + ".taken"), StandardCopyOption.REPLACE_EXISTING);
+            String failures = Files.readString(taken);
             return failures.substring(0, Math.min(failures.length(), MAX_CHARACTERS));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
