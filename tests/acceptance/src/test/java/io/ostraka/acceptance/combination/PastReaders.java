@@ -67,13 +67,16 @@ final class PastReaders {
     }
 
     void check(Random random) {
-        cursors.removeIf(held -> !continues(held, random));
+        cursors.removeIf(held -> !continues(held, random.nextInt(4) == 0));
         snapshots.removeIf(snapshot -> !isReadable(snapshot, random));
     }
 
+    void finishCursors() {
+        cursors.removeIf(held -> !continues(held, true));
+    }
+
     /** Fetches a small batch, or reads to the end and compares. Returns whether the cursor stays open. */
-    private boolean continues(HeldCursor held, Random random) {
-        boolean finishes = random.nextInt(4) == 0;
+    private boolean continues(HeldCursor held, boolean finishes) {
         try {
             for (boolean more = true; more && held.cursor().isOpen(); more = finishes) {
                 held.cursor().fetch(finishes ? new BsonDocument() : json("{batchSize: 2}"));

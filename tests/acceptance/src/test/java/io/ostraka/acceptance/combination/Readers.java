@@ -63,6 +63,11 @@ final class Readers {
         readers.forEach(Runnable::run);
     }
 
+    /** Reads the held cursors to their ends. Their snapshots keep deleted data on disk. */
+    void finishCursors() {
+        past.finishCursors();
+    }
+
     private void checkChangeStream(Turn turn) {
         ChangeStreamReplica stream = streams.computeIfAbsent(turn.slot(), _ -> new ChangeStreamReplica(turn));
         if (!stream.catchUp()) {

@@ -140,6 +140,9 @@ final class Run {
 
     private void perform(Step step) {
         steps.add(step);
+        if (step.action().equals(FinalState.ACTION)) {
+            readers.finishCursors();
+        }
         step.action().perform().accept(turn(step));
         readers.check(Setup.randomOf(~step.seed()));
         assertThat(CheckedModeReport.take()).isEmpty();
