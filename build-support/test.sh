@@ -104,7 +104,10 @@ awk '
   /Tests run: .* Time elapsed: / { gsub(/,/, "")
     for (i = 1; i <= NF; i++) { if ($i == "run:") t = $(i + 1); if ($i == "Failures:") f = $(i + 1); if ($i == "Errors:") e = $(i + 1)
       if ($i == "Skipped:") s = $(i + 1); if ($i == "elapsed:") sec = $(i + 1); if ($i == "in") class = $(i + 1) }
-    split(class, part, "."); print part[3], class, sec, t, e + f, s }' "$log" > "$times"
+    split(class, part, "."); print part[3], class, sec, t, e + f, s
+    sub(/\$.*/, "", class); module[class] = part[3]; total[class] += t }
+  # Surefire reports no test at all when an assumption fails in @BeforeAll. Such a class counts as one skipped test.
+  END { for (class in total) if (!total[class]) print module[class], class, 0, 1, 0, 1 }' "$log" > "$times"
 echo
 echo "Time by group:"
 awk '
