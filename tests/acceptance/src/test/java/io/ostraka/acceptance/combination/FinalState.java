@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
-/** Shards what can be sharded and removes what blocks the balancer. The data must then become split, balanced and free of orphans. */
+/** Compacts and shards every collection, and removes what blocks the balancer. The data must then become split, balanced and free of orphans. */
 final class FinalState {
     /** A chunk is checked after each fifth of the chunk size, by estimates. */
     private static final double MAX_CHUNK_SIZES = 1.7;
@@ -41,9 +41,7 @@ final class FinalState {
             if (turn.collection().blocksMigrations) {
                 ChunkActions.toggleMigrations(turn);
             }
-            if (turn.random().nextInt(4) > 0) {
-                MaintenanceActions.compact(turn);
-            }
+            MaintenanceActions.compact(turn);
             KeyActions.shardIfPossible(turn);
         }
         ChunkActions.setChunkSize(cluster, start.model().scale().chunkMegabytes());

@@ -21,15 +21,14 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
     record Scale(int batch, int paddingBytes, int keys, int chunkMegabytes, int steps) {
         static final Scale SMALL = new Scale(60, 30, 6, 1, 40);
         static final Scale MEDIUM = new Scale(1_200, 2_000, 40, 1, 20);
-        static final Scale LARGE = new Scale(21_000, 700, 60, 8, 3);
+        static final Scale LARGE = new Scale(25_000, 560, 60, 8, 3);
 
-        /** Returns the kinds of collection to draw from. The large scale is slow, so it covers only the two ways to store rows. */
+        /** Returns the kinds of collection to draw from. Time series have the most mechanisms that only a large one reaches. */
         List<CollectionKind> kinds() {
             List<CollectionKind> common = List.of(CollectionKind.PLAIN, CollectionKind.TIME_SERIES);
-            return equals(LARGE)
-                    ? common
-                    : Stream.concat(common.stream(), Stream.of(CollectionKind.values()))
-                            .toList();
+            Stream<CollectionKind> others =
+                    equals(LARGE) ? Stream.of(CollectionKind.TIME_SERIES) : Stream.of(CollectionKind.values());
+            return Stream.concat(common.stream(), others).toList();
         }
 
         long chunkBytes() {
