@@ -101,7 +101,13 @@ final class BatchCheck {
 
     private void checkOrphanCounter(CollectionEntry collection) {
         Totals stored = MetaRows.totals(after, collection.ident());
-        if (stored.bytes() > MAX_RECOUNTED_BYTES) {
+        // A stray collection under a tracked name owns no range, but its documents are not orphans that may be deleted.
+        boolean isStray = stored.unowned() == 0
+                && collection
+                        .ownership()
+                        .filter(owned -> owned.owned().isEmpty())
+                        .isPresent();
+        if (isStray || stored.bytes() > MAX_RECOUNTED_BYTES) {
             return;
         }
         DocumentSum orphans = DocumentSum.NONE;
