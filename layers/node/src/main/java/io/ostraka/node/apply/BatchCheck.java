@@ -14,6 +14,7 @@ import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.StoreChecks;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,6 +42,17 @@ final class BatchCheck {
 
     /** {@code state} and {@code counters} are what the member holds in memory after the batch. */
     void run(List<Proposal> proposals, AppliedState state, Map<Integer, VersionedBatch.Counters> counters) {
+        try {
+            check(proposals, state, counters);
+        } catch (StorageFailure failure) {
+            // The batch itself did not need the damaged file, so the member must keep running.
+            if (!failure.isDamage()) {
+                throw failure;
+            }
+        }
+    }
+
+    private void check(List<Proposal> proposals, AppliedState state, Map<Integer, VersionedBatch.Counters> counters) {
         List<Change> changes =
                 proposals.stream().flatMap(each -> each.changes().stream()).toList();
         changes.forEach(this::collect);

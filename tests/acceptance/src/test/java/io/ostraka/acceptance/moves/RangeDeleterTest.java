@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.acceptance.support.Owners;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -116,7 +117,7 @@ class RangeDeleterTest {
             KeyRanges kept =
                     owned == 0 ? KeyRanges.NONE : KeyRanges.of(List.of(new KeyRange(bound(3), bound(3 + owned))));
             member.transact(List.of(), List.of(THINGS), operation(member), evaluation -> {
-                evaluation.setOwnership(THINGS, owning(kept));
+                Owners.set(evaluation, THINGS, owning(kept));
                 return null;
             });
             deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
@@ -129,7 +130,7 @@ class RangeDeleterTest {
     void orphansWithoutADeletionTaskPreventAMigration() {
         withDocuments(3, 0, (member, deleter, entry) -> {
             member.transact(List.of(), List.of(THINGS), operation(member), evaluation -> {
-                evaluation.setOwnership(THINGS, owning(KeyRanges.NONE));
+                Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
                 return null;
             });
             assertThatThrownBy(() -> deleter.checkNoUntrackedOrphans(entry.uuid(), ALL))
@@ -150,7 +151,7 @@ class RangeDeleterTest {
             BsonDocument receipt =
                     MoveRows.of(NEW_MOVE, THINGS, entry.uuid(), ALL).append("state", new BsonString("PULLING"));
             member.transact(List.of(MoveRows.RECEIPTS), List.of(THINGS), operation(member), evaluation -> {
-                evaluation.setOwnership(THINGS, owning(KeyRanges.NONE));
+                Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
                 evaluation.put(MoveRows.RECEIPTS, receipt);
                 return null;
             });

@@ -20,6 +20,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.view.View;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -81,6 +82,11 @@ class DamagedDeletionTest {
                             member.internal("test", Deadline.never(Clock.SYSTEM)),
                             evaluation -> {
                                 evaluation.setOwnership(namespace, Optional.of(nothing));
+                                View view = evaluation.view();
+                                evaluation.disown(
+                                        namespace,
+                                        view.totals(view.find(namespace).orElseThrow())
+                                                .all());
                                 return true;
                             });
                     UUID uuid = member.views().catalog().get(namespace).uuid();
