@@ -3,6 +3,7 @@ package io.ostraka.acceptance.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.acceptance.support.CheckedModeReport;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -233,6 +234,11 @@ class SimulationTest {
                 live(first + i, mutant, life);
             } catch (AssertionError failed) {
                 return Optional.of(failed);
+            } finally {
+                // A mutant can also break the invariants of the checked mode.
+                if (mutant != Mutant.NONE) {
+                    var _ = CheckedModeReport.take();
+                }
             }
         }
         return Optional.empty();
