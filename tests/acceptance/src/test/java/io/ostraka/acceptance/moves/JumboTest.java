@@ -76,6 +76,11 @@ class JumboTest {
         assertThat(chunk()).containsEntry("shard", to).containsEntry("jumbo", true);
         assertThat(things.countDocuments(VALUE)).isEqualTo(400);
         admin(new Document("clearJumboFlag", "jumbo.things").append("find", VALUE));
-        assertThat(chunk().getBoolean("jumbo", false)).isFalse();
+        // The chunk is still too large, so its new shard can flag it again at any moment.
+        assertThat(shared.client()
+                        .getDatabase("config")
+                        .getCollection("changelog")
+                        .countDocuments(new Document("what", "clearJumboFlag").append("ns", "jumbo.things")))
+                .isOne();
     }
 }
