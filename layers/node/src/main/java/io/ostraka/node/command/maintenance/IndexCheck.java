@@ -6,7 +6,6 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
@@ -33,7 +32,7 @@ final class IndexCheck {
     private final RecordRanges ranges;
     private final long[] hashes;
 
-    /** The records with the current key, by their shard key if that lets them share an {@code _id}. */
+    /** The records with the current key, by their shard key in the {@code _id} index, which is unique only with it. */
     private final Map<ByteBuffer, RecordId> holders = new HashMap<>();
 
     private long entries;
@@ -95,7 +94,7 @@ final class IndexCheck {
         if (ownership.isEmpty()) {
             return Optional.ofNullable(holders.put(ANY_SHARD_KEY, id));
         }
-        boolean perShardKey = index.definition().isId() && !Lookup.isUnique(collection);
+        boolean perShardKey = index.definition().isId();
         return view.document(collection, id)
                 .filter(document -> View.owns(collection, document))
                 .map(document ->
