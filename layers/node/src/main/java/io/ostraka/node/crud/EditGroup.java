@@ -22,6 +22,7 @@ import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.Proposer;
+import io.ostraka.node.write.ShardKeyChange;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WaitingEdits;
@@ -412,6 +413,8 @@ final class EditGroup implements WaitingEdits.Candidate {
     private ChangeList changes() {
         List<IndexKey> fresh = new ArrayList<>();
         edited.forEach(each -> fresh.addAll(newUniqueKeys(each)));
+        Optional<ShardKeyChange> keyChange = shardKeyChange();
+        keyChange.ifPresent(change -> fresh.add(change.lock()));
         ChangeList changes = parts.changes();
         recorded.session().undo();
         recorded.under(0, changes);
@@ -424,6 +427,7 @@ final class EditGroup implements WaitingEdits.Candidate {
             return changes;
         }
         locks.keys(fresh, operation);
+        keyChange.ifPresent(change -> change.check(present.get()));
         try (UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
             for (Edited each : edited) {
                 if (each.after.isPresent()) {
@@ -435,6 +439,15 @@ final class EditGroup implements WaitingEdits.Candidate {
             }
         }
         return changes;
+    }
+
+    /** Only an update of one document can change a shard key. */
+    private Optional<ShardKeyChange> shardKeyChange() {
+        if (many || edited.isEmpty()) {
+            return Optional.empty();
+        }
+        Edited only = edited.getFirst();
+        return only.after.flatMap(after -> ShardKeyChange.of(collection, only.before, after, only.keysAfter));
     }
 
     private void add(ChangeList changes, Edited each) {

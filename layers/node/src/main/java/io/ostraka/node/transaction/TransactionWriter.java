@@ -30,6 +30,7 @@ import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.ShardKeyChange;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.node.write.WriteParts;
@@ -413,6 +414,7 @@ public final class TransactionWriter {
 
         List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
         take(collection, id, keysAfter, keysBefore);
+        ShardKeyChange.of(collection, before, after.get(), keysAfter).ifPresent(change -> check(collection, change));
         RecordId target = id;
         if (collection.relocates(id, after.get())) {
             target = transaction.term().nextRecord(collection, after.get());
@@ -425,6 +427,16 @@ public final class TransactionWriter {
         transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);
         wrote(collection, keyBefore, after.get());
         return outcome;
+    }
+
+    /** Checks a new shard key both in the snapshot and now. The caller holds the lock of the {@code _id}. */
+    private void check(CollectionEntry collection, ShardKeyChange change) {
+        change.check(transaction.viewOf(ReadScope.NOTHING, operation));
+        try (View now = parts.views().open()) {
+            if (change.conflicts(now).stream().anyMatch(id -> !transaction.hasTouched(collection.ident(), id))) {
+                throw conflict(collection);
+            }
+        }
     }
 
     /** The caller holds the document's lock. */

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,24 @@ class UnusualDocumentsMoveTest {
         }
     }
 
+    private static void assertThatShardKeysStayDifferent(MongoClient client, MongoCollection<Document> things) {
+        Document low = new Document("_id", 7).append("k", -5);
+        assertThatThrownBy(() -> things.updateOne(low, Updates.set("k", 5))).hasMessageContaining("E11000");
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            assertThatThrownBy(() -> things.updateOne(session, low, Updates.set("k", 5)))
+                    .hasMessageContaining("E11000");
+            session.abortTransaction();
+
+            session.startTransaction();
+            assertThat(things.countDocuments(session, low)).isOne();
+            things.updateOne(new Document("_id", 7).append("k", 5), Updates.set("k", 6));
+            assertThatThrownBy(() -> things.updateOne(session, low, Updates.set("k", 6)))
+                    .hasMessageContaining("WriteConflict");
+        }
+        things.updateOne(new Document("_id", 7).append("k", 6), Updates.set("k", 5));
+    }
+
     @Test
     void documentsOfOneIdComeTogether(SharedCluster shared) {
         try (MongoClient client = MongoClients.create(shared.cluster().connectionString())) {
@@ -98,6 +118,7 @@ class UnusualDocumentsMoveTest {
                         .isEqualTo(1);
             }
             assertThat(things.find(Filters.eq("_id", 7))).hasSize(2);
+            assertThatShardKeysStayDifferent(client, things);
             for (String to : List.of("shard0", "shard1")) {
                 admin(
                         client,
