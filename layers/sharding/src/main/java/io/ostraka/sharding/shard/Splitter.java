@@ -1,5 +1,6 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonMaxKey;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +112,7 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    /** A key of a chunk that this splitter marked as jumbo, and the checks that were due since. */
+    /** A key of a chunk that is flagged as jumbo, and the checks that were due since. */
     private record JumboMark(Generation generation, BsonDocument key, AtomicLong checks) {}
 
     /** What was written to a chunk since it was looked at. */
@@ -164,7 +166,7 @@ public final class Splitter implements AutoCloseable {
 
     private final Map<ChunkId, Long> late = new HashMap<>();
 
-    /** Only the splitter's thread. A new splitter checks the oversized chunks, which fills it again. */
+    /** Only the splitter's thread. */
     private final Map<ChunkId, JumboMark> jumboMarks = new HashMap<>();
 
     /** Collections that may have unchecked chunks. Only the splitter's thread. */
@@ -378,15 +380,39 @@ public final class Splitter implements AutoCloseable {
     }
 
     private void enqueueUnchecked(Namespace namespace, KnownPlacement known, ShardId shard, boolean isInherited) {
-        for (Chunk chunk : known.table().orElseThrow().chunks()) {
+        RoutingTable table = known.table().orElseThrow();
+        List<Chunk> unchecked = table.chunks().stream()
+                .filter(chunk -> chunk.owner().equals(shard)
+                        && !Checked.of(known, chunk).equals(looked.get(ChunkId.of(namespace, chunk))))
+                .toList();
+        if (!unchecked.isEmpty() && known.autosplit()) {
+            loadJumboMarks(table, unchecked);
+        }
+        for (Chunk chunk : unchecked) {
             ChunkId id = ChunkId.of(namespace, chunk);
-            if (!chunk.owner().equals(shard) || Checked.of(known, chunk).equals(looked.get(id))) {
-                continue;
-            }
-            if (isInherited && seemsToFit(known, chunk)) {
+            if (isInherited && !jumboMarks.containsKey(id) && seemsToFit(known, chunk)) {
                 looked.put(id, Checked.of(known, chunk));
             } else {
                 enqueue(id);
+            }
+        }
+    }
+
+    /** Learns the flags that another shard or an earlier primary set, so that a check can clear them. */
+    private void loadJumboMarks(RoutingTable table, List<Chunk> chunks) {
+        BsonDocument command =
+                new FindChunksRequest(table.namespace(), Set.of()).toDocument().toBsonDocument();
+        Map<Long, BsonDocument> minByVersion = new HashMap<>();
+        for (BsonValue each :
+                config.call(command, Deadline.in(clock, CALL_MILLIS)).getArray("chunks")) {
+            BsonDocument flagged = each.asDocument();
+            minByVersion.put(flagged.getTimestamp("lastmod").getValue(), flagged.getDocument("min"));
+        }
+        for (Chunk chunk : chunks) {
+            BsonDocument min = minByVersion.get(chunk.version());
+            if (min != null) {
+                jumboMarks.putIfAbsent(
+                        ChunkId.of(table.namespace(), chunk), new JumboMark(table.generation(), min, new AtomicLong()));
             }
         }
     }

@@ -9,6 +9,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,8 +20,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JumboTest {
     private static final Document VALUE = new Document("k", 7);
+    private static final AtomicInteger COLLECTIONS = new AtomicInteger();
 
     private final SharedCluster shared;
+    private final String name = "things" + COLLECTIONS.incrementAndGet();
+    private final String namespace = "jumbo." + name;
 
     JumboTest(SharedCluster shared) {
         this.shared = shared;
@@ -33,7 +37,7 @@ class JumboTest {
     private Document chunk() {
         var config = shared.client().getDatabase("config");
         Object uuid = config.getCollection("collections")
-                .find(Filters.eq("_id", "jumbo.things"))
+                .find(Filters.eq("_id", namespace))
                 .first()
                 .get("uuid");
         return config.getCollection("chunks")
@@ -51,11 +55,10 @@ class JumboTest {
         return chunk;
     }
 
-    @Test
-    void isFlaggedShownMovedAndCleared() {
-        admin(new Document("shardCollection", "jumbo.things").append("key", new Document("k", 1)));
-        admin(new Document("configureCollectionBalancing", "jumbo.things").append("chunkSize", 1));
-        MongoCollection<Document> things = shared.client().getDatabase("jumbo").getCollection("things");
+    private MongoCollection<Document> oversizedChunk() {
+        admin(new Document("shardCollection", namespace).append("key", new Document("k", 1)));
+        admin(new Document("configureCollectionBalancing", namespace).append("chunkSize", 1));
+        MongoCollection<Document> things = shared.client().getDatabase("jumbo").getCollection(name);
         for (int round = 0; round < 4; round++) {
             List<Document> batch = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -63,24 +66,46 @@ class JumboTest {
             }
             assertThat(things.insertMany(batch).wasAcknowledged()).isTrue();
         }
+        return things;
+    }
+
+    private String moveAway(Document chunk) {
+        String to = chunk.getString("shard").equals("shard0") ? "shard1" : "shard0";
+        admin(new Document("moveChunk", namespace)
+                .append("find", VALUE)
+                .append("to", to)
+                .append("forceJumbo", true));
+        return to;
+    }
+
+    @Test
+    void theRecipientClearsTheFlagOfAChunkThatShrankOnTheDonor() {
+        MongoCollection<Document> things = oversizedChunk();
+        Document chunk = awaitFlag(true);
+        things.deleteMany(VALUE);
+
+        String to = moveAway(chunk);
+
+        assertThat(awaitFlag(false)).containsEntry("shard", to);
+    }
+
+    @Test
+    void isFlaggedShownMovedAndCleared() {
+        MongoCollection<Document> things = oversizedChunk();
         Document chunk = awaitFlag(true);
         Clients.assumePresent();
         String shown = Clients.mongosh(shared.cluster().connectionString(0), "sh.status(true)\nprint('#### end')\n")
                 .output();
         assertThat(shown).contains("'jumbo'", "#### end").doesNotContain("Error");
-        String to = chunk.getString("shard").equals("shard0") ? "shard1" : "shard0";
-        admin(new Document("moveChunk", "jumbo.things")
-                .append("find", VALUE)
-                .append("to", to)
-                .append("forceJumbo", true));
+        String to = moveAway(chunk);
         assertThat(chunk()).containsEntry("shard", to).containsEntry("jumbo", true);
         assertThat(things.countDocuments(VALUE)).isEqualTo(400);
-        admin(new Document("clearJumboFlag", "jumbo.things").append("find", VALUE));
+        admin(new Document("clearJumboFlag", namespace).append("find", VALUE));
         // The chunk is still too large, so its new shard can flag it again at any moment.
         assertThat(shared.client()
                         .getDatabase("config")
                         .getCollection("changelog")
-                        .countDocuments(new Document("what", "clearJumboFlag").append("ns", "jumbo.things")))
+                        .countDocuments(new Document("what", "clearJumboFlag").append("ns", namespace)))
                 .isOne();
     }
 }
