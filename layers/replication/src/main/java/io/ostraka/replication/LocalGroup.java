@@ -67,12 +67,12 @@ public final class LocalGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership under, List<byte[]> proposals) {
         return propose(under, proposals, 0);
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
         ProposalQueue.Pending pending =
                 new ProposalQueue.Pending(under, proposals, appliedBytes, new CompletableFuture<>());
         if (pending.bytes() > limits.proposalBytes()) {
@@ -92,7 +92,7 @@ public final class LocalGroup implements ReplicaGroup {
             }
             queue.add(pending);
         }
-        return pending.fate();
+        return pending.outcome();
     }
 
     private CommandException refusal() {
@@ -101,8 +101,8 @@ public final class LocalGroup implements ReplicaGroup {
                 : NOT_WRITABLE_PRIMARY.because("not primary");
     }
 
-    private static CompletableFuture<Fate> refused(CommandException reason) {
-        return CompletableFuture.completedFuture(new Fate.Refused(reason));
+    private static CompletableFuture<ProposalOutcome> refused(CommandException reason) {
+        return CompletableFuture.completedFuture(new ProposalOutcome.Refused(reason));
     }
 
     @Override
@@ -167,15 +167,16 @@ public final class LocalGroup implements ReplicaGroup {
         int from = 0;
         for (ProposalQueue.Pending pending : batch) {
             int to = from + pending.proposals().size();
-            pending.fate().complete(new Fate.Applied(entries.get(to - 1).position(), results.subList(from, to)));
+            pending.outcome()
+                    .complete(new ProposalOutcome.Applied(entries.get(to - 1).position(), results.subList(from, to)));
             from = to;
         }
     }
 
-    /** After a failed write nobody knows what is on disk, so these keep no fate: their leadership is over instead. */
+    /** After a failed write nobody knows what is on disk, so these keep no outcome: their leadership is over instead. */
     private void fail(List<ProposalQueue.Pending> batch) {
         for (ProposalQueue.Pending pending : batch) {
-            pending.fate()
+            pending.outcome()
                     .completeExceptionally(
                             NOT_WRITABLE_PRIMARY.because("storage failed; the result of the write is unknown"));
         }

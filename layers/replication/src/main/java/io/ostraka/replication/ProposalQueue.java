@@ -21,9 +21,10 @@ public final class ProposalQueue {
     /**
      * Proposals that wait, to be decided together.
      *
-     * @param fate completed by whoever decides them
+     * @param outcome completed by whoever decides them
      */
-    public record Pending(Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<Fate> fate)
+    public record Pending(
+            Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<ProposalOutcome> outcome)
             implements Item {
         /** Their size in the log or when applied, whichever is more. */
         public int bytes() {
@@ -96,7 +97,7 @@ public final class ProposalQueue {
             try {
                 return queue.take();
             } catch (InterruptedException e) {
-                // Only end() ends the taking thread; what was proposed gets its fate.
+                // Only end() ends the taking thread; what was proposed gets its outcome.
                 LOG.debug("an interrupt of the thread that takes proposals is ignored", e);
             }
         }

@@ -10,21 +10,22 @@ public interface ReplicaGroup extends AutoCloseable {
     Optional<Leadership> leadership();
 
     /**
-     * Proposes bytes evaluated under a leadership. Returns at once; the future is completed with the fate, from
-     * another thread; it fails only where the fate stays unknown (storage failed here), and the leadership ends with it.
+     * Proposes bytes evaluated under a leadership. Returns at once; the future is completed with the outcome, from
+     * another thread; it fails only where the outcome stays unknown (storage failed here), and the leadership ends with it.
      *
      * @param proposals decided in this order and together, so that each may build on those before it; at most
      *     {@link ReplicationLimits#proposalBytes} in all; not changed afterwards
      */
-    CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals);
+    CompletableFuture<ProposalOutcome> propose(Leadership leadership, List<byte[]> proposals);
 
     /** Proposes entries that expand to {@code appliedBytes} when they are applied, which limits the size of their batch. */
-    default CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
+    default CompletableFuture<ProposalOutcome> propose(
+            Leadership leadership, List<byte[]> proposals, long appliedBytes) {
         return propose(leadership, proposals);
     }
 
     /** One alone. */
-    default CompletableFuture<Fate> propose(Leadership leadership, byte[] proposal) {
+    default CompletableFuture<ProposalOutcome> propose(Leadership leadership, byte[] proposal) {
         return propose(leadership, List.of(proposal));
     }
 
@@ -52,12 +53,12 @@ public interface ReplicaGroup extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** How many proposals wait for their fate. */
+    /** How many proposals wait for their outcome. */
     int waiting();
 
     /**
      * Ends this member's leadership and its part in the group. Where the members are one, every waiting proposal gets its
-     * fate first; otherwise what is not decided yet stays unknown.
+     * outcome first; otherwise what is not decided yet stays unknown.
      */
     @Override
     void close();

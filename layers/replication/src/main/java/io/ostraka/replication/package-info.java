@@ -3,10 +3,10 @@
  *
  * <p><b>Way through.</b> A leader evaluates a write and calls {@link ReplicaGroup#propose} with its
  * {@link Leadership}. The group puts the bytes into a {@link LogEntry} at a {@link LogPosition}, and when the entry is
- * decided gives it to {@link ReplicatedState#apply}. The proposer learns its {@link Fate}.
+ * decided gives it to {@link ReplicatedState#apply}. The proposer learns its {@link ProposalOutcome}.
  *
  * <p><b>Always.</b> Entries are applied in log order, each once. A proposal of one leadership is never applied under
- * another. What was answered {@link Fate.Applied} is on disk and is never taken back.
+ * another. What was answered {@link ProposalOutcome.Applied} is on disk and is never taken back.
  *
  * <p><b>Not here.</b> What the bytes of a proposal mean, and the lock tables that live and die with a leadership.
  *

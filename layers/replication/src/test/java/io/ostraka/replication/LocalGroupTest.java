@@ -75,7 +75,7 @@ class LocalGroupTest {
         return LocalGroup.open("test", state, new byte[0], ReplicationLimits.DEFAULT);
     }
 
-    private static Fate fate(CompletableFuture<Fate> future) throws Exception {
+    private static ProposalOutcome outcome(CompletableFuture<ProposalOutcome> future) throws Exception {
         return future.get(10, TimeUnit.SECONDS);
     }
 
@@ -95,16 +95,18 @@ class LocalGroupTest {
         try (LocalGroup group = open()) {
             Leadership leadership = group.leadership().orElseThrow();
             state.gate = new CountDownLatch(1);
-            List<CompletableFuture<Fate>> fates = new ArrayList<>();
+            List<CompletableFuture<ProposalOutcome>> fates = new ArrayList<>();
             for (int i = 0; i < 1 + 128 + 5; i++) {
                 fates.add(group.propose(leadership, ("write " + i).getBytes(UTF_8)));
             }
             state.gate.countDown();
             long last = 0;
-            for (CompletableFuture<Fate> future : fates) {
-                assertThat(fate(future)).isInstanceOf(Fate.Applied.class);
-                long index = ((Fate.Applied) fate(future)).position().index();
-                assertThat(((Fate.Applied) fate(future)).results()).containsExactly(index);
+            for (CompletableFuture<ProposalOutcome> future : fates) {
+                assertThat(outcome(future)).isInstanceOf(ProposalOutcome.Applied.class);
+                long index =
+                        ((ProposalOutcome.Applied) outcome(future)).position().index();
+                assertThat(((ProposalOutcome.Applied) outcome(future)).results())
+                        .containsExactly(index);
                 assertThat(index).as("in the order proposed").isGreaterThan(last);
                 last = index;
             }
@@ -120,7 +122,7 @@ class LocalGroupTest {
         LocalGroup group = open();
         Leadership leadership = group.leadership().orElseThrow();
         state.gate = new CountDownLatch(1);
-        List<CompletableFuture<Fate>> fates = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> fates = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             fates.add(group.propose(leadership, new byte[] {1}));
         }
@@ -130,13 +132,13 @@ class LocalGroupTest {
         state.gate.countDown();
         closing.join();
         assertThat(over.getCount()).isZero();
-        for (CompletableFuture<Fate> future : fates) {
+        for (CompletableFuture<ProposalOutcome> future : fates) {
             assertThat(future).isDone();
-            assertThat(fate(future)).isInstanceOf(Fate.Applied.class);
+            assertThat(outcome(future)).isInstanceOf(ProposalOutcome.Applied.class);
         }
-        assertThat(fate(group.propose(leadership, new byte[0])))
+        assertThat(outcome(group.propose(leadership, new byte[0])))
                 .isInstanceOfSatisfying(
-                        Fate.Refused.class,
+                        ProposalOutcome.Refused.class,
                         refused -> assertThat(refused.reason().code()).isEqualTo(SHUTDOWN_IN_PROGRESS));
     }
 
@@ -144,9 +146,9 @@ class LocalGroupTest {
     void aProposalBeyondTheBoundIsRefused() throws Exception {
         ReplicationLimits small = new ReplicationLimits(10, 1, 10, 1);
         try (LocalGroup group = LocalGroup.open("test", state, new byte[0], small)) {
-            assertThat(fate(group.propose(group.leadership().orElseThrow(), new byte[11])))
+            assertThat(outcome(group.propose(group.leadership().orElseThrow(), new byte[11])))
                     .isInstanceOfSatisfying(
-                            Fate.Refused.class,
+                            ProposalOutcome.Refused.class,
                             refused -> assertThat(refused.reason().code()).isEqualTo(BSON_OBJECT_TOO_LARGE));
         }
         assertThat(state.batches).hasSize(1);
@@ -157,7 +159,7 @@ class LocalGroupTest {
         try (LocalGroup group = open()) {
             Leadership leadership = group.leadership().orElseThrow();
             state.broken = true;
-            assertThatThrownBy(() -> fate(group.propose(leadership, new byte[0])))
+            assertThatThrownBy(() -> outcome(group.propose(leadership, new byte[0])))
                     .hasCauseInstanceOf(CommandException.class);
             CountDownLatch over = new CountDownLatch(1);
             leadership.whenOver(over::countDown);

@@ -127,7 +127,15 @@ public final class ShardServer implements AutoCloseable {
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
-                member.parts(),
+                member.views(),
+                member.writeUnits(),
+                member.atomicWrite(),
+                member.collections(),
+                member.indexes(),
+                member.sessions(),
+                member.mover(),
+                member.background(),
+                member.settings().ids(),
                 member.transactions(),
                 member.set()::configuredAddress,
                 member::disk,
@@ -154,15 +162,15 @@ public final class ShardServer implements AutoCloseable {
                 member.views(),
                 member.collections(),
                 member.indexes(),
-                member.unseenCollections(),
+                member.collections().fromMigrate(),
                 member.atomicWrite(),
-                member.parts().terms(),
+                member.writeUnits(),
                 member.settings().clock());
         placement = new PlacementCommands(
                 member.views(),
                 member.collections(),
-                member.unseenCollections(),
-                member.unseenIndexes(),
+                member.collections().fromMigrate(),
+                member.indexes().fromMigrate(),
                 member.atomicWrite(),
                 member.transactions(),
                 refresher,

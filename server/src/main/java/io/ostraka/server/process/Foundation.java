@@ -234,7 +234,7 @@ final class Foundation implements AutoCloseable {
                 settings.clock(),
                 settings.ids(),
                 settings.limits().server(),
-                member.parts().spill()));
+                member.spill()));
         server.everySecond(sessionEnds::expire);
         server.everySecond(analyzer::flush);
         server.everySecond(resources::tick);

@@ -303,7 +303,7 @@ public final class MemberProcess implements AutoCloseable {
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
         all.addAll(CommonCommands.ofOperations(
-                common, () -> member.parts().proposer().gate().locks() > 0));
+                common, () -> member.writeUnits().admission().gate().locks() > 0));
         all.addAll(NodeCommands.of(new NodeCommands.Parts(
                 member,
                 foundation.cursors(),
@@ -328,7 +328,7 @@ public final class MemberProcess implements AutoCloseable {
         BsonString rocksOptions = new BsonString(member.engine().limits().describeOptions());
         all.add(new Parameters.Parameter(
                 "rocksdbOptions", () -> rocksOptions, _ -> rocksOptions, false, false, () -> true));
-        FlowControl flow = member.parts().proposer().flow();
+        FlowControl flow = member.writeUnits().admission().flow();
         all.addAll(List.of(
                 Parameters.Parameter.flag("enableFlowControl", true, flow::setEnabled),
                 Parameters.Parameter.number(

@@ -5,7 +5,6 @@ import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.security.RoleBasedAccess;
 import io.ostraka.security.audit.AuditLog;
 import io.ostraka.security.user.AuthParameters;
@@ -42,7 +41,7 @@ final class ProcessAccess {
         return create(
                 process,
                 new LocalUserDirectory(
-                        new MemberUserStore(member.views(), new AtomicWrite(member.parts())),
+                        new MemberUserStore(member.views(), member.atomicWrite()),
                         parameters,
                         settings.ids(),
                         query -> Foundation.filter(settings, query),

@@ -65,6 +65,11 @@ public final class BackgroundScheduler {
         probeEnd = lastStepEnd - PROBE_INTERVAL_NANOS;
     }
 
+    /** The clock from which callers of {@link #pace} read the start of a step. */
+    public Clock clock() {
+        return clock;
+    }
+
     /** Sets by how much background work may raise client latency before it yields. */
     public void allowSlowdown(long percent) {
         slowdownPercent = percent;

@@ -3,8 +3,8 @@ package io.ostraka.node.collection;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.write.PrimaryState;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -26,20 +26,20 @@ public final class Cleanup {
      * Tries an idempotent step once. If an open transaction or {@code fsyncLock} delays it, it is retried in the background
      * until it succeeds or the term ends.
      */
-    public static void run(WriteParts parts, Term term, Consumer<Operation> step) {
-        if (!attempt(parts, term, step)) {
+    public static void run(Clock clock, PrimaryState primary, Consumer<Operation> step) {
+        if (!attempt(clock, primary, step)) {
             Thread.ofVirtual().name("ddl-cleanup").start(() -> {
                 do {
-                    parts.clock().pause(RETRY_NANOS);
-                } while (!attempt(parts, term, step));
+                    clock.pause(RETRY_NANOS);
+                } while (!attempt(clock, primary, step));
             });
         }
     }
 
-    private static boolean attempt(WriteParts parts, Term term, Consumer<Operation> step) {
+    private static boolean attempt(Clock clock, PrimaryState primary, Consumer<Operation> step) {
         try {
-            if (!term.leadership().isOver()) {
-                step.accept(Operation.ofProcess("cleanup", "admin", Deadline.in(parts.clock(), ATTEMPT_MILLIS)));
+            if (!primary.leadership().isOver()) {
+                step.accept(Operation.ofProcess("cleanup", "admin", Deadline.in(clock, ATTEMPT_MILLIS)));
             }
             return true;
         } catch (CommandException e) {

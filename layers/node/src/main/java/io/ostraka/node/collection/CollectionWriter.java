@@ -13,6 +13,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
@@ -22,18 +24,21 @@ import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.CappedEviction;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.ReservedCollections;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteChecks;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.query.search.SearchIndexSpec;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -59,10 +64,23 @@ public final class CollectionWriter {
     /** The field of a {@code collMod} oplog entry that holds the previous state. */
     public static final String STATE_BEFORE = "stateBeforeChange";
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final WriteChecks checks;
+    private final Ids ids;
+    private final Clock clock;
 
-    public CollectionWriter(WriteParts parts) {
-        this.parts = parts;
+    public CollectionWriter(WriteUnits units, Views views, WriteChecks checks, Ids ids, Clock clock) {
+        this.units = units;
+        this.views = views;
+        this.checks = checks;
+        this.ids = ids;
+        this.clock = clock;
+    }
+
+    /** Returns a writer whose changes produce no change events. */
+    public CollectionWriter fromMigrate() {
+        return new CollectionWriter(units.fromMigrate(), views, checks, ids, clock);
     }
 
     /**
@@ -92,8 +110,8 @@ public final class CollectionWriter {
 
     private boolean create(
             Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
-        return change(namespace, operation, (term, existing, changes) -> {
-            parts.checkDdl(
+        return change(namespace, operation, (unit, existing) -> {
+            checks.checkDdl(
                     operation,
                     namespace,
                     existing,
@@ -104,39 +122,37 @@ public final class CollectionWriter {
                 checkExisting.accept(existing.get());
                 return false;
             }
-            definition.uuid().flatMap(parts.views().catalog()::find).ifPresent(other -> {
+            definition.uuid().flatMap(views.catalog()::find).ifPresent(other -> {
                 // The collection was renamed after its UUID was read, and UUIDs must stay unique.
                 throw COLLECTION_UUID_MISMATCH.because(
                         "Collection UUID does not match that specified: it belongs to %s", other.namespace());
             });
-            addCreate(parts, term, namespace, definition, changes);
+            addCreate(unit, namespace, definition);
             return true;
         });
     }
 
     /** Adds the changes that create a collection. */
-    public static void addCreate(
-            WriteParts parts, Term term, Namespace namespace, Definition definition, ChangeList changes) {
+    public void addCreate(WriteUnit unit, Namespace namespace, Definition definition) {
+        PrimaryState primary = unit.primary();
+        ChangeList changes = unit.changes();
 
-        UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
+        UUID uuid = definition.uuid().orElseGet(() -> ids.uuid());
         CollectionEntry entry = CollectionEntry.fresh(
-                term.nextIdent(), term.nextIdent(IndexDefinition.ID), namespace, uuid, definition.options());
+                primary.nextIdent(), primary.nextIdent(IndexDefinition.ID), namespace, uuid, definition.options());
         entry = entry.withOwnership(definition.ownership())
-                .withOrder(RecordOrder.choose(
-                        entry,
-                        definition.ownership().map(Ownership::key),
-                        parts.format().getAsInt()));
+                .withOrder(RecordOrder.choose(entry, definition.ownership().map(Ownership::key), units.format()));
         for (IndexDefinition index : definition.indexes()) {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(
-                        term.nextIdent(index),
-                        StoredFormat.assignKeyRules(parts.views(), entry, index),
+                        primary.nextIdent(index),
+                        StoredFormat.assignKeyRules(views, entry, index),
                         IndexEntry.State.READY,
                         0));
             }
         }
 
-        DefinitionLimit.check(parts.views().catalog(), RawDocument.of(definition.options()));
+        DefinitionLimit.check(views.catalog(), RawDocument.of(definition.options()));
         changes.catalog(new CatalogChange.Create(entry));
         BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
         command.putAll(SearchIndexSpec.replaceIn(definition.options(), List.of()));
@@ -180,9 +196,10 @@ public final class CollectionWriter {
 
     private boolean drop(Namespace namespace, Predicate<CollectionEntry> which, Operation operation) {
 
-        return change(namespace, operation, (_, found, changes) -> {
+        return change(namespace, operation, (unit, found) -> {
+            ChangeList changes = unit.changes();
             Optional<CollectionEntry> existing = found.filter(which);
-            parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.DROP);
+            checks.checkDdl(operation, namespace, existing, ReservedCollections.Access.DROP);
             existing.ifPresent(entry -> addDrop(entry, changes));
             return existing.isPresent();
         });
@@ -208,9 +225,9 @@ public final class CollectionWriter {
 
     /** Fills a temporary collection and then renames it. Throws NamespaceExists if the name is taken by then. */
     public void createFilled(Namespace namespace, BsonDocument options, Consumer<Namespace> fill, Operation operation) {
-        parts.checkAccess(operation, namespace, ReservedCollections.Access.ALTER);
-        Namespace temporary = OutCollection.beside(namespace, parts.ids().uuid());
-        Term term = parts.terms().current();
+        checks.checkAccess(operation, namespace, ReservedCollections.Access.ALTER);
+        Namespace temporary = OutCollection.beside(namespace, ids.uuid());
+        PrimaryState primary = units.primary();
         try {
             create(temporary, new Definition(Optional.empty(), options, List.of(), Optional.empty()), operation);
             fill.accept(temporary);
@@ -218,15 +235,15 @@ public final class CollectionWriter {
         } finally {
             // A collection that movePrimary has begun to track must be dropped by the config servers.
             Cleanup.run(
-                    parts,
-                    term,
+                    clock,
+                    primary,
                     cleanup -> drop(temporary, entry -> entry.ownership().isEmpty(), cleanup));
         }
     }
 
     /** Drops a temporary collection, in the background if necessary. After a step-down, the next primary does. */
     public void discard(Namespace temporary) {
-        Cleanup.run(parts, parts.terms().current(), cleanup -> drop(temporary, cleanup));
+        Cleanup.run(clock, units.primary(), cleanup -> drop(temporary, cleanup));
     }
 
     /**
@@ -246,35 +263,35 @@ public final class CollectionWriter {
             String database, boolean withEvent, BooleanSupplier condition, Operation operation) {
         // Order matters: a creator holds its lock until the collection is in the catalog.
         Set<Namespace> names = locked(database);
-        parts.views().catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
-        LockSet locks = parts.terms().current().locks().begin().collections(List.of(), names, operation);
-        List<CollectionEntry> dropped = new ArrayList<>();
-        boolean held = propose(locks, operation, changes -> {
+        views.catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collections(List.of(), names, operation);
             if (!condition.getAsBoolean()) {
-                return false;
+                unit.commit(operation);
+                return OptionalInt.empty();
             }
-            names.forEach(name -> parts.views().catalog().find(name).ifPresent(dropped::add));
-            dropped.forEach(entry -> addDrop(entry, changes));
+            List<CollectionEntry> dropped = names.stream()
+                    .flatMap(name -> unit.catalog().find(name).stream())
+                    .toList();
+            dropped.forEach(entry -> addDrop(entry, unit.changes()));
             if (withEvent && !dropped.isEmpty()) {
-                changes.command(
-                        new Namespace(database, "cmd"),
-                        Optional.empty(),
-                        new BsonDocument("dropDatabase", new BsonInt32(1)));
+                addDropDatabase(database, unit.changes());
             }
-            return true;
-        });
-        return held ? OptionalInt.of(dropped.size()) : OptionalInt.empty();
+            unit.commit(operation);
+            return OptionalInt.of(dropped.size());
+        }
+    }
+
+    private static void addDropDatabase(String database, ChangeList changes) {
+        changes.command(
+                new Namespace(database, "cmd"), Optional.empty(), new BsonDocument("dropDatabase", new BsonInt32(1)));
     }
 
     /** Waits until the collection creations and view changes now running in a database have committed or aborted. */
     public void awaitCreations(String database, Operation operation) {
-        LockTables locks = parts.terms().current().locks();
+        LockTables locks = units.primary().locks();
         for (Namespace name : locked(database)) {
-            if (parts.views()
-                    .catalog()
-                    .find(name)
-                    .filter(entry -> !entry.isView())
-                    .isPresent()) {
+            if (views.catalog().find(name).filter(entry -> !entry.isView()).isPresent()) {
                 continue; // That operation creates no collection.
             }
             locks.begin().collection(name, true, operation).close();
@@ -282,7 +299,7 @@ public final class CollectionWriter {
     }
 
     private Set<Namespace> locked(String database) {
-        return parts.terms().current().locks().uses().stream()
+        return units.primary().locks().uses().stream()
                 .map(use -> Namespace.parse(use.namespace()))
                 .filter(name -> name.database().equals(database))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -290,10 +307,11 @@ public final class CollectionWriter {
 
     /** Writes the change event of a database whose collections have all been dropped. */
     public void databaseDropped(String database, Operation operation) {
-        new AtomicWrite(parts).run(List.of(), List.of(), operation, write -> {
-            write.command(new Namespace(database, "cmd"), new BsonDocument("dropDatabase", new BsonInt32(1)));
-            return null;
-        });
+        try (WriteUnit unit = units.begin()) {
+            operation.checkAlive(); // A task from an earlier period as primary must not write in this one.
+            addDropDatabase(database, unit.changes());
+            unit.commit(operation);
+        }
     }
 
     /**
@@ -301,18 +319,18 @@ public final class CollectionWriter {
      * dropped.
      */
     public void rename(Namespace from, Namespace to, boolean dropTarget, Operation operation) {
-        parts.checkAccess(operation, to, ReservedCollections.Access.ALTER);
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collections(List.of(), List.of(from, to), operation);
-        propose(locks, operation, changes -> {
-            Optional<CollectionEntry> found = parts.views().catalog().find(from);
-            parts.checkDdl(operation, from, found);
+        checks.checkAccess(operation, to, ReservedCollections.Access.ALTER);
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collections(List.of(), List.of(from, to), operation);
+            ChangeList changes = unit.changes();
+            Optional<CollectionEntry> found = views.catalog().find(from);
+            checks.checkDdl(operation, from, found);
             CollectionEntry source = found.orElseThrow(() -> OutCollection.isOne(from)
                     ? OutCollection.dropped(from)
                     : NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
             source.checkIsCollection();
             source.checkNoIndexBuild("rename");
-            Optional<CollectionEntry> target = parts.views().catalog().find(to);
+            Optional<CollectionEntry> target = views.catalog().find(to);
             // A coordinator has already committed the rename, so it replaces any target.
             boolean committed = ReservedCollections.isInternal(operation);
             if (!committed) {
@@ -336,7 +354,7 @@ public final class CollectionWriter {
                 }
                 changes.catalog(new CatalogChange.Drop(target.get().ident()));
             }
-            parts.guard().checkRename(operation, from, to);
+            checks.guard().checkRename(operation, from, to);
             changes.catalog(new CatalogChange.Rename(source.ident(), to));
             changes.command(
                     from,
@@ -349,8 +367,8 @@ public final class CollectionWriter {
                                             "dropTarget",
                                             target.<BsonValue>map(CollectionEntry::uuidValue)
                                                     .orElse(BsonBoolean.FALSE))));
-            return true;
-        });
+            unit.commit(operation);
+        }
     }
 
     /**
@@ -367,10 +385,11 @@ public final class CollectionWriter {
             Operation operation) {
 
         AtomicReference<CollectionEntry> converted = new AtomicReference<>();
-        Term term = parts.terms().current();
+        PrimaryState primary = units.primary();
         try {
-            var _ = change(namespace, operation, (_, existing, changes) -> {
-                parts.checkDdl(operation, namespace, existing);
+            var _ = change(namespace, operation, (unit, existing) -> {
+                ChangeList changes = unit.changes();
+                checks.checkDdl(operation, namespace, existing);
                 CollectionEntry entry =
                         existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
                 entry.checkMayBeCapped();
@@ -379,11 +398,11 @@ public final class CollectionWriter {
                 converted.set(entry);
                 return true;
             });
-            parts.capped().trim(converted.get(), operation);
+            CappedEviction.evictAll(units, Objects.requireNonNull(converted.get()), operation);
         } catch (CommandException interrupted) {
             Optional.ofNullable(converted.get())
                     .ifPresent(entry ->
-                            Cleanup.run(parts, term, cleanup -> parts.capped().trim(entry, cleanup)));
+                            Cleanup.run(clock, primary, cleanup -> CappedEviction.evictAll(units, entry, cleanup)));
             throw interrupted;
         }
     }
@@ -419,14 +438,15 @@ public final class CollectionWriter {
     public Optional<ModifiedIndex> modify(
             Namespace namespace, Modification modification, BsonDocument command, Operation operation) {
         AtomicReference<ModifiedIndex> modified = new AtomicReference<>();
-        var _ = change(namespace, operation, (_, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing);
+        var _ = change(namespace, operation, (unit, existing) -> {
+            ChangeList changes = unit.changes();
+            checks.checkDdl(operation, namespace, existing);
             CollectionEntry entry =
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             BsonDocument options = modification.options().apply(entry);
             if (!options.equals(entry.options())) {
                 DefinitionLimit.checkReplacement(
-                        parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+                        views.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
                 changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
             }
             modification.index().ifPresent(change -> {
@@ -460,7 +480,7 @@ public final class CollectionWriter {
                 named.remove("keyPattern");
                 logged.put("index", named);
             });
-            parts.proposer().checkDiskFor(RawDocument.of(logged));
+            units.admission().checkDiskFor(RawDocument.of(logged));
             changes.command(namespace, Optional.of(entry.uuid()), logged);
             return true;
         });
@@ -481,7 +501,8 @@ public final class CollectionWriter {
         }
         boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
         if (!made) {
-            var _ = change(namespace, operation, (_, existing, changes) -> {
+            var _ = change(namespace, operation, (unit, existing) -> {
+                ChangeList changes = unit.changes();
                 existing.ifPresent(entry -> align(entry, definition, key, changes));
                 return true;
             });
@@ -494,7 +515,7 @@ public final class CollectionWriter {
      * the other is a view, sharded or capped.
      */
     public void createLike(Namespace fresh, Namespace like, Operation operation) {
-        Optional<CollectionEntry> model = parts.views().catalog().find(like);
+        Optional<CollectionEntry> model = views.catalog().find(like);
         model.ifPresent(entry -> {
             entry.checkIsCollection();
             if (entry.ownership().isPresent()) {
@@ -516,7 +537,7 @@ public final class CollectionWriter {
 
     private boolean isAligned(CollectionEntry entry, Definition definition, Optional<ShardKey> key) {
         checkUuid(entry, definition);
-        ChangeList needed = parts.changes();
+        ChangeList needed = units.scratchChanges();
         align(entry, definition, key, needed);
         return needed.isEmpty();
     }
@@ -574,12 +595,12 @@ public final class CollectionWriter {
      * wait for open transactions, and block all other writers meanwhile.
      */
     public boolean alreadySatisfies(Namespace namespace, Predicate<CollectionEntry> condition, Operation operation) {
-        if (parts.views().catalog().find(namespace).isEmpty()) {
+        if (views.catalog().find(namespace).isEmpty()) {
             return false;
         }
-        try (LockSet _ = parts.terms().current().locks().begin().collection(namespace, false, operation)) {
-            Optional<CollectionEntry> existing = parts.views().catalog().find(namespace);
-            parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
+        try (LockSet _ = units.primary().locks().begin().collection(namespace, false, operation)) {
+            Optional<CollectionEntry> existing = views.catalog().find(namespace);
+            checks.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
             return existing.filter(condition).isPresent();
         }
     }
@@ -587,30 +608,15 @@ public final class CollectionWriter {
     /** A change of one collection's entry under its exclusive lock. */
     @FunctionalInterface
     public interface Evaluation {
-        boolean evaluate(Term term, Optional<CollectionEntry> existing, ChangeList changes);
+        boolean evaluate(WriteUnit unit, Optional<CollectionEntry> existing);
     }
 
     public boolean change(Namespace namespace, Operation operation, Evaluation evaluation) {
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collection(namespace, true, operation);
-        return propose(
-                locks,
-                operation,
-                changes -> evaluation.evaluate(term, parts.views().catalog().find(namespace), changes));
-    }
-
-    private boolean propose(LockSet locks, Operation operation, Function<ChangeList, Boolean> evaluation) {
-        boolean proposed = false;
-        try {
-            ChangeList changes = parts.changes();
-            boolean result = evaluation.apply(changes);
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collection(namespace, true, operation);
+            boolean result = evaluation.evaluate(unit, unit.catalog().find(namespace));
+            unit.commit(operation);
             return result;
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 }

@@ -4,8 +4,8 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.PrimaryState;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.output.OutCollection;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -19,23 +19,25 @@ import org.slf4j.LoggerFactory;
 public final class TemporaryCollectionCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryCollectionCleaner.class);
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final CollectionWriter collections;
     private final Operation operation;
 
     /** Creates the task; {@code operation} is killed at step-down. */
-    public TemporaryCollectionCleaner(WriteParts parts, Operation operation) {
-        this.parts = parts;
+    public TemporaryCollectionCleaner(WriteUnits units, CollectionWriter collections, Operation operation) {
+        this.units = units;
+        this.collections = collections;
         this.operation = operation;
     }
 
     public void run() {
         try {
-            Term term = parts.terms().current();
-            for (CollectionEntry entry : parts.views().catalog().all()) {
+            PrimaryState primary = units.primary();
+            for (CollectionEntry entry : units.catalog().all()) {
                 boolean left = OutCollection.isOne(entry.namespace())
-                        && entry.ident() <= term.firstIdent()
+                        && entry.ident() <= primary.firstIdent()
                         && entry.ownership().isEmpty();
-                if (left && new CollectionWriter(parts).drop(entry.namespace(), operation)) {
+                if (left && collections.drop(entry.namespace(), operation)) {
                     LogEvent.log(
                             LOG.atInfo(),
                             20_000_017,

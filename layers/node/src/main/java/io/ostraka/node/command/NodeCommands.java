@@ -65,6 +65,7 @@ import io.ostraka.node.command.write.UpdateExecutor;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredConcerns;
+import io.ostraka.node.series.SeriesSealer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -139,10 +140,11 @@ public final class NodeCommands {
         all.addAll(new MaintenanceCommands(
                         member.views(),
                         member.engine(),
-                        member.parts().terms(),
+                        member.writeUnits(),
                         member.settings().clock())
                 .all());
-        new BackupCommands(member.parts(), member.set(), member.backups())
+        new BackupCommands(
+                        member.writeUnits(), member.views(), member.settings().guard(), member.set(), member.backups())
                 .all()
                 .forEach(each -> all.add(StateGate.of(each, member.set())));
         StoredConcerns concerns = member.concerns();
@@ -202,8 +204,7 @@ public final class NodeCommands {
                 member.settings().guard(),
                 member.collections(),
                 member.profiles(),
-                member.transactions(),
-                member.parts());
+                member.transactionWriters());
         PipelineOutput output = new PipelineOutput(
                 member.views(),
                 member.collections(),
@@ -216,8 +217,15 @@ public final class NodeCommands {
                 reading, member.views(), member::context, parts.cursors(), stages(parts), explaining, output);
         List<Command<?>> all = new ArrayList<>(
                 new PlanCacheCommands(member.views(), member.settings().address()).all());
-        all.addAll(new SearchIndexCommands(member.parts()).all());
-        all.addAll(new GlobalIndexCommands(member.parts(), member.transactions(), reading).all());
+        all.addAll(searchIndexes(member).all());
+        all.addAll(new GlobalIndexCommands(
+                        member.writeUnits(),
+                        member.views(),
+                        member.settings().guard(),
+                        member.atomicWrite(),
+                        member.transactionWriters(),
+                        reading)
+                .all());
         all.addAll(List.of(
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
@@ -226,7 +234,9 @@ public final class NodeCommands {
                 new CompactCommand(
                         reading,
                         member.engine(),
-                        member.parts(),
+                        (series, operation) -> new SeriesSealer(
+                                        member.writeUnits(), member.settings().guard(), series, operation)
+                                .runThoroughly(member.background()),
                         () -> member.set().group().leadership().isPresent()),
                 new DbHashCommand(
                         member.views(),
@@ -240,9 +250,8 @@ public final class NodeCommands {
                         member.views(),
                         member.settings().guard(),
                         member.indexes(),
-                        member.transactions(),
-                        member.set().format(),
-                        member.parts()),
+                        member.transactionWriters(),
+                        member.set().format()),
                 new DataSizeCommand(reading, member.settings().clock()),
                 new DbStatsCommand(stats, member.views(), member::disk),
                 delete,
@@ -267,10 +276,15 @@ public final class NodeCommands {
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
                 new SplitVectorCommand(reading),
                 update,
-                new ValidateCommand(reading, member.parts().indexer(), member::context, member.background()),
+                new ValidateCommand(reading, member.writeUnits().indexer(), member::context, member.background()),
                 new ValidateMetadataCommand(member.views())));
         all.add(new ApplyOpsCommand(member.views(), create, List.copyOf(all)));
         return all;
+    }
+
+    private static SearchIndexCommands searchIndexes(Member member) {
+        return new SearchIndexCommands(
+                member.writeUnits()::format, member.views(), member.writeChecks(), member.collections());
     }
 
     private static Map<String, SourceStage> stages(Parts parts) {
@@ -284,7 +298,7 @@ public final class NodeCommands {
         stages.put("$indexStats", (opened, _, options, _) -> indexes.stage(opened, options));
         stages.put(
                 "$listSearchIndexes",
-                (opened, _, options, _) -> new SearchIndexCommands(member.parts()).list(opened, options));
+                (opened, _, options, _) -> searchIndexes(member).list(opened, options));
         PlanCacheCommands plans =
                 new PlanCacheCommands(member.views(), member.settings().address());
         stages.put("$planCacheStats", (opened, _, options, _) -> plans.stage(opened, options));
@@ -313,7 +327,10 @@ public final class NodeCommands {
 
     public static SnapshotOpener snapshots(Member member) {
         return new SnapshotOpener(new SnapshotOpener.Parts(
-                member.parts(),
+                member.views(),
+                member.settings().guard(),
+                member.writeUnits(),
+                member.atomicWrite(),
                 member.transactions(),
                 member.set(),
                 member.clock(),
@@ -325,7 +342,7 @@ public final class NodeCommands {
     /** Decorates the commands that are allowed in transactions. */
     public static List<Command<?>> transactional(Member member, List<Command<?>> commands) {
         return Transactional.wrap(
-                new Transactional.Parts(member.parts(), member.transactions(), member.set(), snapshots(member)),
+                new Transactional.Parts(member.views(), member.transactions(), member.set(), snapshots(member)),
                 commands);
     }
 }

@@ -10,21 +10,22 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.session.StatementRecorder;
-import io.ostraka.node.view.LaidChanges;
-import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.ChangeOverlay;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.ProposalKeys;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.Overlay;
@@ -94,28 +95,34 @@ final class EditBatch {
         }
     }
 
-    private final WriteParts parts;
+    private final WriteUnit unit;
+    private final WriteUnits units;
+    private final WriteChecks checks;
+    private final DocumentPreparer preparer;
     private final Namespace namespace;
     private final StatementRecorder recorded;
-    private final PresentView present;
+
     private final Operation operation;
-    private final ChangeList changes;
 
     /** The index keys of all images, which are held even if they do not change. */
     private final ProposalKeys heldKeys = new ProposalKeys();
 
     EditBatch(
-            WriteParts parts,
+            WriteUnit unit,
+            WriteUnits units,
+            WriteChecks checks,
+            DocumentPreparer preparer,
             Namespace namespace,
             StatementRecorder recorded,
-            PresentView present,
             Operation operation) {
-        this.parts = parts;
+        this.unit = unit;
+        this.units = units;
+        this.checks = checks;
+        this.preparer = preparer;
         this.namespace = namespace;
         this.recorded = recorded;
-        this.present = present;
+
         this.operation = operation;
-        changes = parts.changes();
     }
 
     /**
@@ -125,49 +132,39 @@ final class EditBatch {
      * @throws CommandException if the proposal was rejected or its outcome is unknown, which affects all statements
      */
     List<EditOutcome> run(List<Editor.One> statements) {
-        operation.checkAlive(); // Do not continue after a batch whose outcome is unknown.
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collection(namespace, false, operation);
-        boolean proposed = false;
-        try {
-            Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
-            if (collection.isEmpty()) {
-                return List.of();
-            }
-            List<EditOutcome> outcomes = evaluate(term, collection.get(), statements, locks);
-            present.close();
-            recorded.session().addTo(changes, collection.get().uuid(), locks);
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
-            return outcomes;
-        } finally {
-            if (!proposed) {
-                recorded.session().undo();
-                present.close();
-                locks.close();
-            }
+        unit.locks().collection(namespace, false, operation);
+        Optional<CollectionEntry> collection = unit.catalog().find(namespace);
+        if (collection.isEmpty()) {
+            return List.of();
         }
+        List<EditOutcome> outcomes;
+        try {
+            outcomes = evaluate(collection.get(), statements);
+            recorded.session().addTo(unit, collection.get().uuid());
+        } finally {
+            recorded.session().undo(); // Discards the results unless they have been added.
+        }
+        unit.commit(operation);
+        return outcomes;
     }
 
-    private List<EditOutcome> evaluate(
-            Term term, CollectionEntry collection, List<Editor.One> statements, LockSet locks) {
+    private List<EditOutcome> evaluate(CollectionEntry collection, List<Editor.One> statements) {
         List<EditOutcome> outcomes = new ArrayList<>();
         recorded.session().undo();
         try {
             if (!statements.stream().allMatch(each -> each.edit().frees())) {
-                parts.proposer().checkDisk();
+                unit.checkDisk();
             }
-            List<Evaluated> evaluated = speculate(term, collection, statements).stream()
+            List<Evaluated> evaluated = speculate(collection, statements).stream()
                     .takeWhile(statement -> !isBlocked(collection, statement))
                     .toList();
             if (evaluated.stream().anyMatch(each -> excludesMigrations(collection, each))) {
-                locks.manyDocuments(collection.ident(), term.nextMany());
+                unit.locks().manyDocuments(collection.ident(), unit.primary().nextMany());
             }
             lock(
                     collection,
-                    evaluated.stream().flatMap(each -> each.steps().stream()).toList(),
-                    locks);
-            View view = present.get(); // Includes writes that held these locks earlier.
+                    evaluated.stream().flatMap(each -> each.steps().stream()).toList());
+            View view = unit.snapshot(); // Includes writes that held these locks earlier.
             Set<RecordId> validated = new HashSet<>();
             try (UniqueCheck unique = UniqueCheck.of(view, collection)) {
                 for (Evaluated statement : evaluated) {
@@ -188,13 +185,13 @@ final class EditBatch {
         return statement.steps().stream()
                 .anyMatch(step -> step.id() != null
                         && DocumentOwnership.isBlocked(
-                                parts, collection, step.image().shardKey()));
+                                unit.catalog(), collection, step.image().shardKey()));
     }
 
-    private List<Evaluated> speculate(Term term, CollectionEntry collection, List<Editor.One> statements) {
-        View stored = present.get();
+    private List<Evaluated> speculate(CollectionEntry collection, List<Editor.One> statements) {
+        View stored = unit.snapshot();
         Optional<CollectionEntry> seen = stored.find(namespace);
-        parts.checkWrite(operation, namespace, seen);
+        checks.checkWrite(operation, namespace, seen);
         List<Evaluated> evaluated = new ArrayList<>();
         if (seen.isEmpty()
                 || seen.get().ident() != collection.ident()
@@ -207,14 +204,13 @@ final class EditBatch {
         seen.get().checkIsCollection();
         Overlay overlay = new Overlay();
         View view = stored.under(overlay, stored.catalog());
-        long start = parts.clock().nanos();
+        long start = operation.deadline().clock().nanos();
         long bytes = 0;
         try {
             for (Editor.One statement : statements) {
                 CollectionEntry current = view.catalog().get(namespace);
-                List<Step> steps = statement.multi()
-                        ? steps(view, current, statement)
-                        : List.of(step(term, view, current, statement));
+                List<Step> steps =
+                        statement.multi() ? steps(view, current, statement) : List.of(step(view, current, statement));
                 if (steps == null
                         || steps.stream().anyMatch(step -> step.relocates(current))
                         || (current.capped().isPresent() && steps.stream().anyMatch(Step::inserts))) {
@@ -225,14 +221,14 @@ final class EditBatch {
                     long written = 0;
                     if (step.writes()) {
                         ChangeList own = rows(view.catalog().get(namespace), step);
-                        view = view.with(LaidChanges.lay(own.soFar(), overlay, view.catalog()));
+                        view = view.with(ChangeOverlay.apply(own.soFar(), overlay, view.catalog()));
                         written = own.bytes();
                     }
                     bytes += Math.max(
                             written,
                             step.before() == null ? 0 : step.before().document().size());
                 }
-                if (isFull(bytes) || parts.clock().nanos() - start > MAX_EVALUATION_NANOS) {
+                if (isFull(bytes) || operation.deadline().clock().nanos() - start > MAX_EVALUATION_NANOS) {
                     break;
                 }
             }
@@ -242,7 +238,7 @@ final class EditBatch {
         return evaluated;
     }
 
-    private Step step(Term term, View view, CollectionEntry collection, Editor.One statement) {
+    private Step step(View view, CollectionEntry collection, Editor.One statement) {
         Selection all = statement.selection();
         Optional<Row> row = new Selection(all.query().limited(1), all.test(), all.context()).first(view, collection);
         Edit edit = statement.edit();
@@ -251,14 +247,14 @@ final class EditBatch {
                 return new Step(edit, EditOutcome.NOTHING, null, null, null);
             }
             RawDocument document =
-                    parts.prepare(collection, statement.upsert().get().get());
-            parts.validators().check(collection, document, operation);
+                    preparer.prepare(collection, statement.upsert().get().get());
+            preparer.validate(collection, document, operation);
             return local(
                     collection,
                     new Step(
                             edit,
                             new EditOutcome(document),
-                            term.nextRecord(collection, document),
+                            unit.primary().nextRecord(collection, document),
                             null,
                             image(collection, document)));
         }
@@ -294,7 +290,7 @@ final class EditBatch {
         boolean modifies = edit.modifies(before, after);
         if (modifies && after.isPresent()) {
             EditGroup.checkSize(after.get());
-            parts.validators().check(collection, before, after.get(), operation);
+            preparer.validate(collection, before, after.get(), operation);
         }
         return local(
                 collection,
@@ -317,7 +313,7 @@ final class EditBatch {
     }
 
     private Image image(CollectionEntry collection, RawDocument document) {
-        List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+        List<DocumentKeys> keys = unit.keys(collection, document);
         heldKeys.add(keys);
         return new Image(document, keys, DocumentOwnership.shardKey(collection, document));
     }
@@ -328,15 +324,15 @@ final class EditBatch {
 
     /** Returns a step's records and index entries, for the statements that follow it. */
     private ChangeList rows(CollectionEntry collection, Step step) {
-        ChangeList rows = parts.changes();
+        ChangeList rows = units.scratchChanges();
         RecordId id = Objects.requireNonNull(step.id());
         Image image = step.image();
         if (step.before() == null) {
-            rows.copy(collection, id, image.document(), image.keys());
+            rows.insertCopy(collection, id, image.document(), image.keys());
         } else if (step.after() == null) {
-            rows.uncopy(collection, id, image.document(), image.keys());
+            rows.deleteCopy(collection, id, image.document(), image.keys());
         } else {
-            rows.copyOver(
+            rows.replaceCopy(
                     collection,
                     id,
                     step.before().document(),
@@ -348,7 +344,8 @@ final class EditBatch {
     }
 
     /** Locks the documents in RecordId order, then their new unique keys. */
-    private void lock(CollectionEntry collection, List<Step> steps, LockSet locks) {
+    private void lock(CollectionEntry collection, List<Step> steps) {
+        LockSet locks = unit.locks();
         Map<RecordId, Optional<byte[]>> inOrder = new TreeMap<>();
         List<IndexKey> keys = new ArrayList<>();
         for (Step step : steps) {
@@ -370,8 +367,7 @@ final class EditBatch {
     }
 
     private boolean isValid(View view, CollectionEntry collection, Evaluated statement, Set<RecordId> validated) {
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
         if (excludesMigrations(collection, statement)
                 && (!now.ownership().equals(collection.ownership()) || Editor.isBlocked(now))) {
             return false;
@@ -394,8 +390,7 @@ final class EditBatch {
                 return false;
             }
         }
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
 
         return DocumentOwnership.of(now, collection, step.image().shardKey()) == DocumentOwnership.OWNED;
     }
@@ -417,7 +412,7 @@ final class EditBatch {
         }
         writes.forEach(step -> claimKeys(unique, step));
         recorded.did(place, statement.outcome());
-        recorded.under(place, changes);
+        recorded.under(place, unit.changes());
         writes.forEach(step -> write(unique.collection(), step));
     }
 
@@ -433,7 +428,7 @@ final class EditBatch {
                     image.keys(),
                     step.before() == null ? List.of() : step.before().keys());
             image.shardKey()
-                    .ifPresent(key -> parts.guard()
+                    .ifPresent(key -> checks.guard()
                             .wrote(collection, key, image.document().size()));
         }
     }
@@ -441,7 +436,8 @@ final class EditBatch {
     private void write(CollectionEntry collection, Step step) {
         RecordId id = Objects.requireNonNull(step.id());
         Image image = step.image();
-        changes.editedBy(step.edit());
+        ChangeList changes = unit.changes();
+        changes.setEdit(step.edit());
         if (step.before() == null) {
             changes.insert(collection, id, image.document(), image.keys(), true);
         } else if (step.after() == null) {

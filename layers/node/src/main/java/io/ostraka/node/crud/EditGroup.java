@@ -9,26 +9,24 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.session.StatementRecorder;
-import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ProposalKeys;
-import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.ShardKeyChange;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
-import io.ostraka.node.write.WaitingEdits;
+import io.ostraka.node.write.UpdateQueue;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
-import io.ostraka.replication.Fate;
+import io.ostraka.node.write.WriteUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,17 +35,16 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Edits a few documents in one proposal: locks them in RecordId order, rereads and evaluates them, then locks and
  * checks their new keys. Single-use and not thread-safe, except that the lock holder may evaluate a waiting
- * single-document edit; see {@link WaitingEdits}.
+ * single-document edit; see {@link UpdateQueue}.
  */
 @NullMarked
-final class EditGroup implements WaitingEdits.Candidate {
+final class EditGroup implements UpdateQueue.Update {
     /**
      * The outcome of the group.
      *
@@ -77,18 +74,17 @@ final class EditGroup implements WaitingEdits.Candidate {
             List<DocumentKeys> keysBefore,
             List<DocumentKeys> keysAfter) {}
 
-    /** The maximum number of waiting edits that join one proposal. */
-    private static final int MAX_COMBINED_EDITS = 128;
+    private final WriteUnit unit;
+    private final PlacementGuard guard;
+    private final DocumentPreparer preparer;
 
-    private final WriteParts parts;
-    private final Term term;
     private final LockSet locks;
     private final CollectionEntry collection;
     private final Selection selection;
     private final Edit edit;
     private final boolean many;
     private final StatementRecorder recorded;
-    private final PresentView present;
+
     private final Operation operation;
     private final List<Edited> edited = new ArrayList<>();
     private final List<RawDocument> missing = new ArrayList<>();
@@ -102,31 +98,31 @@ final class EditGroup implements WaitingEdits.Candidate {
     /**
      * Creates a group.
      *
+     * @param unit holds the collection lock
      * @param many whether it is part of a multi-document edit, which may not change shard keys
      * @param recorded records the single document of a retryable write
-     * @param present closed before proposing, so that no snapshot is held during the write
-     * @param locks holds the collection lock; always released by {@link #run}
      */
     EditGroup(
-            WriteParts parts,
-            Term term,
-            LockSet locks,
+            WriteUnit unit,
+            PlacementGuard guard,
+            DocumentPreparer preparer,
             CollectionEntry collection,
             Selection selection,
             Edit edit,
             boolean many,
             StatementRecorder recorded,
-            PresentView present,
             Operation operation) {
-        this.parts = parts;
-        this.term = term;
-        this.locks = locks;
+        this.unit = unit;
+        this.guard = guard;
+        this.preparer = preparer;
+
+        locks = unit.locks();
         this.collection = collection;
         this.selection = selection;
         this.edit = edit;
         this.many = many;
         this.recorded = recorded;
-        this.present = present;
+
         this.operation = operation;
     }
 
@@ -136,140 +132,78 @@ final class EditGroup implements WaitingEdits.Candidate {
      * @param seen the documents as they were found; a multi-document edit removes those it has processed
      */
     Result run(Map<RecordId, RawDocument> seen) {
-        boolean proposed = false;
-        try {
-            if (!edit.frees()) {
-                parts.proposer().checkDisk();
+        if (!edit.frees()) {
+            unit.checkDisk();
+        }
+        Map<RecordId, RawDocument> inOrder = seen.size() == 1 ? seen : new TreeMap<>(seen);
+        for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
+            Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, each.getValue());
+            if (isBlocked(shardKey)) {
+                return Result.BLOCKED;
             }
-            Map<RecordId, RawDocument> inOrder = seen.size() == 1 ? seen : new TreeMap<>(seen);
-            for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
-                Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, each.getValue());
-                if (isBlocked(shardKey)) {
-                    return Result.BLOCKED;
-                }
-                if (!lock(each.getKey(), shardKey)) {
-                    return new Result(matched, edited.size(), false, lastBefore, lastAfter, missing);
-                }
-                if (isBlocked(shardKey)) {
-                    return Result.BLOCKED;
-                }
+            Optional<UpdateQueue.Combined> combined = lock(each.getKey(), shardKey);
+            if (combined.isPresent()) {
+                unit.awaitCombined(combined.get(), operation);
+                return result();
             }
-            View view = present.get(); // Includes writes that held these locks earlier.
-            List<RecordId> processed = new ArrayList<>(inOrder.size());
-            for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
-                if (!evaluate(view, each.getKey(), each.getValue())) {
-                    return Result.BLOCKED;
-                }
-                processed.add(each.getKey());
-                if (outputBytes >= WriteLimits.PROPOSAL_BYTES || heldKeys.isFull()) {
-                    break;
-                }
-            }
-            if (many) {
-                processed.forEach(seen::remove);
-            }
-            ChangeList changes = changes();
-            if (many && collection.isInSeriesOrder() && edited.stream().allMatch(each -> each.after.isEmpty())) {
-                NavigableSet<RecordId> deleted =
-                        edited.stream().map(Edited::id).collect(Collectors.toCollection(TreeSet::new));
-                SeriesSealer.dropEmptiedBlocks(collection, deleted, changes, present, locks, operation);
-            }
-            present.close();
-            recorded.session().addTo(changes, collection.uuid(), locks);
-            proposed = true;
-            if (many || relocated || edited.isEmpty() || lastAfter.isEmpty()) {
-                parts.proposer().propose(locks, changes, operation);
-            } else {
-                parts.proposer().propose(locks, changes, new Behind(), operation);
-            }
-            return new Result(matched, edited.size(), false, lastBefore, lastAfter, missing);
-        } finally {
-            if (!proposed) {
-                present.close();
-                locks.close();
+            if (isBlocked(shardKey)) {
+                return Result.BLOCKED;
             }
         }
+
+        View view = unit.snapshot();
+        List<RecordId> processed = new ArrayList<>(inOrder.size());
+        for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
+            if (!evaluate(view, each.getKey(), each.getValue())) {
+                return Result.BLOCKED;
+            }
+            processed.add(each.getKey());
+            if (outputBytes >= WriteLimits.PROPOSAL_BYTES || heldKeys.isFull()) {
+                break;
+            }
+        }
+        if (many) {
+            processed.forEach(seen::remove);
+        }
+
+        addChanges();
+        if (many && collection.isInSeriesOrder() && edited.stream().allMatch(each -> each.after.isEmpty())) {
+            NavigableSet<RecordId> deleted =
+                    edited.stream().map(Edited::id).collect(Collectors.toCollection(TreeSet::new));
+            SeriesSealer.dropEmptiedBlocks(unit, collection, deleted, operation);
+        }
+        recorded.session().addTo(unit, collection.uuid());
+
+        if (many || relocated || edited.isEmpty() || lastAfter.isEmpty()) {
+            unit.commit(operation);
+        } else {
+            unit.commitWithQueued(collection, edited.getFirst().id, lastAfter.get(), operation);
+        }
+        return result();
+    }
+
+    private Result result() {
+        return new Result(matched, edited.size(), false, lastBefore, lastAfter, missing);
     }
 
     /** A critical section waits for the whole queue of a document, so blocked edits leave it without being evaluated. */
     private boolean isBlocked(Optional<byte[]> shardKey) {
-        return !many && DocumentOwnership.isBlocked(parts, collection, shardKey);
+        return !many && DocumentOwnership.isBlocked(unit.catalog(), collection, shardKey);
     }
 
-    /** Locks a document. Returns false if the previous lock holder has completed this edit instead. */
-    private boolean lock(RecordId id, Optional<byte[]> shardKey) {
+    /** Locks a document and returns empty, unless the previous lock holder has proposed this edit instead. */
+    private Optional<UpdateQueue.Combined> lock(RecordId id, Optional<byte[]> shardKey) {
         locks.recordKeyPattern(collection.ident(), collection.ownership());
-        int ident = collection.ident();
         if (many) {
-            locks.document(ident, id, shardKey, operation);
-            return true;
+            locks.document(collection.ident(), id, shardKey, operation);
+            return Optional.empty();
         }
-        if (locks.tryDocument(ident, id, shardKey)) {
-            return true;
-        }
-        WaitingEdits.Waiting waiting = term.waiting().add(ident, id, this);
-        try {
-            if (locks.documentUnless(ident, id, shardKey, waiting.taken(), operation)) {
-                return true;
-            }
-        } finally {
-            if (!term.waiting().remove(ident, id, waiting)) {
-                // Another thread is evaluating this edit and must finish first.
-                var _ = waiting.evaluated().join();
-            }
-        }
-        Optional<WaitingEdits.Along> along = waiting.evaluated().join();
-        if (along.isEmpty()) {
-            locks.document(ident, id, shardKey, operation);
-            return true;
-        }
-        parts.proposer().await(locks, along.get().fate(), along.get().changes(), operation);
-        return false;
-    }
-
-    /** The edits that wait for the document this one has changed. */
-    private final class Behind implements Proposer.Company {
-        private final List<WaitingEdits.Along> along = new ArrayList<>();
-
-        @Override
-        public List<ChangeList> changes() {
-            RecordId id = edited.getFirst().id;
-            RawDocument pending = lastAfter.orElseThrow();
-            long bytes = 0;
-            while (along.size() < MAX_COMBINED_EDITS && bytes < WriteLimits.PROPOSAL_BYTES) {
-                Optional<WaitingEdits.Waiting> next = term.waiting().take(collection.ident(), id);
-                if (next.isEmpty()) {
-                    break;
-                }
-                WaitingEdits.Candidate edit = next.get().edit();
-                Optional<WaitingEdits.Along> taken = edit.evaluateOn(pending, id, locks)
-                        .map(changes -> new WaitingEdits.Along(changes, new CompletableFuture<>()));
-                if (taken.isPresent()) {
-                    along.add(taken.get());
-                    bytes += taken.get().changes().bytes();
-                    pending = edit.postImage();
-                }
-                var _ = next.get().evaluated().complete(taken);
-            }
-            return along.stream().map(WaitingEdits.Along::changes).toList();
-        }
-
-        @Override
-        public void follow(CompletableFuture<Fate> fate) {
-            if (along.isEmpty()) {
-                return;
-            }
-            var _ = fate.whenComplete((known, failure) -> {
-                for (int i = 0; i < along.size(); i++) {
-                    along.get(i).tell(known, failure, i + 1);
-                }
-            });
-        }
+        return unit.primary().updateQueue().lockOrCombine(locks, collection.ident(), id, shardKey, this, operation);
     }
 
     /** Evaluates this edit for the lock holder. Empty if it fails, needs another lock or moves the document. */
     @Override
-    public Optional<ChangeList> evaluateOn(RawDocument pending, RecordId id, LockSet theirs) {
+    public Optional<ChangeList> evaluateOn(RawDocument pending, RecordId id, LockSet holderLocks) {
         try {
             operation.checkAlive();
             if (!selection.test(collection).test(pending)) {
@@ -283,13 +217,9 @@ final class EditGroup implements WaitingEdits.Candidate {
                 return Optional.empty();
             }
             checkSize(after.get());
-            parts.validators().check(collection, pending, after.get(), operation);
-            Edited evaluated = new Edited(
-                    id,
-                    pending,
-                    after,
-                    parts.indexer().keys(collection, pending),
-                    parts.indexer().keys(collection, after.get()));
+            preparer.validate(collection, pending, after.get(), operation);
+            Edited evaluated =
+                    new Edited(id, pending, after, unit.keys(collection, pending), unit.keys(collection, after.get()));
             if (!newUniqueKeys(evaluated).isEmpty()) {
                 return Optional.empty();
             }
@@ -297,12 +227,13 @@ final class EditGroup implements WaitingEdits.Candidate {
             matched = 1;
             lastBefore = Optional.of(pending);
             lastAfter = after;
-            ChangeList changes = changes();
-            recorded.session().addTo(changes, collection.uuid(), theirs);
+            addChanges();
+            recorded.session().addTo(unit, collection.uuid(), holderLocks);
             operation.proposes();
-            return Optional.of(changes);
+            return Optional.of(unit.changes());
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError later) {
             // The edit's own writer repeats it and reports the failure.
+            unit.discardChanges();
             edited.clear();
             matched = 0;
             return Optional.empty();
@@ -314,13 +245,12 @@ final class EditGroup implements WaitingEdits.Candidate {
         if (key.isEmpty()) {
             return true;
         }
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
         boolean stays = Arrays.equals(
                         key.get(), DocumentOwnership.shardKey(collection, after).orElseThrow())
                 && DocumentOwnership.of(now, collection, key) == DocumentOwnership.OWNED;
         if (stays) {
-            parts.guard().wrote(now, key.get(), after.size());
+            guard.wrote(now, key.get(), after.size());
         }
         return stays;
     }
@@ -353,14 +283,13 @@ final class EditGroup implements WaitingEdits.Candidate {
         lastBefore = Optional.of(before);
         lastAfter = after;
         if (edit.modifies(before, after)) {
-            after.ifPresent(document -> parts.validators().check(collection, before, document, operation));
+            after.ifPresent(document -> preparer.validate(collection, before, document, operation));
             edited.add(new Edited(
                     id,
                     before,
                     after,
-                    parts.indexer().keys(collection, before),
-                    after.map(document -> parts.indexer().keys(collection, document))
-                            .orElse(List.of())));
+                    unit.keys(collection, before),
+                    after.map(document -> unit.keys(collection, document)).orElse(List.of())));
             heldKeys.add(edited.getLast().keysBefore);
             heldKeys.add(edited.getLast().keysAfter);
             outputBytes += after.map(RawDocument::size).orElse(0);
@@ -383,18 +312,17 @@ final class EditGroup implements WaitingEdits.Candidate {
         locks.concerns(collection.ident(), id, keyBefore.get());
         Optional<byte[]> keyAfter = after.flatMap(document -> DocumentOwnership.shardKey(collection, document));
         keyAfter.ifPresent(key -> locks.concerns(collection.ident(), id, key));
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
         DocumentOwnership placement = many
                 ? DocumentOwnership.ofMany(now, collection, keyBefore)
                 : DocumentOwnership.of(now, collection, keyBefore);
         if (placement == DocumentOwnership.UNOWNED) {
-            throw parts.guard().unowned(operation, now);
+            throw guard.unowned(operation, now);
         }
         if (placement == DocumentOwnership.BLOCKED) {
             return false;
         }
-        keyAfter.ifPresent(key -> parts.guard().wrote(now, key, after.get().size()));
+        keyAfter.ifPresent(key -> guard.wrote(now, key, after.get().size()));
         if (keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {
             return true;
         }
@@ -410,25 +338,26 @@ final class EditGroup implements WaitingEdits.Candidate {
         };
     }
 
-    private ChangeList changes() {
+    /** Locks and checks the new unique keys, and adds the edited documents to the unit. */
+    private void addChanges() {
         List<IndexKey> fresh = new ArrayList<>();
         edited.forEach(each -> fresh.addAll(newUniqueKeys(each)));
         Optional<ShardKeyChange> keyChange = shardKeyChange();
         keyChange.ifPresent(change -> fresh.add(change.lock()));
-        ChangeList changes = parts.changes();
+        ChangeList changes = unit.changes();
         recorded.session().undo();
         recorded.under(0, changes);
-        changes.editedBy(edit);
+        changes.setEdit(edit);
         if (!edited.isEmpty()) {
             recorded.did(0, new EditOutcome(matched, edited.size(), Optional.empty(), lastBefore, lastAfter));
         }
         if (fresh.isEmpty()) {
             edited.forEach(each -> add(changes, each));
-            return changes;
+            return;
         }
         locks.keys(fresh, operation);
-        keyChange.ifPresent(change -> change.check(present.get()));
-        try (UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
+        keyChange.ifPresent(change -> change.check(unit.snapshot()));
+        try (UniqueCheck unique = UniqueCheck.of(unit.snapshot(), collection)) {
             for (Edited each : edited) {
                 if (each.after.isPresent()) {
                     unique.take(each.id, each.keysAfter, each.keysBefore);
@@ -438,7 +367,6 @@ final class EditGroup implements WaitingEdits.Candidate {
                 add(changes, each);
             }
         }
-        return changes;
     }
 
     /** Only an update of one document can change a shard key. */
@@ -455,7 +383,7 @@ final class EditGroup implements WaitingEdits.Candidate {
             RecordId target = each.id;
             if (collection.relocates(each.id, each.after.get())) {
                 // The new record needs no lock, because no other writer can find it before this proposal is applied.
-                target = term.nextRecord(collection, each.after.get());
+                target = unit.primary().nextRecord(collection, each.after.get());
                 relocated = true;
             }
             changes.update(

@@ -2,6 +2,7 @@ package io.ostraka.node.crud;
 
 import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 
+import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -14,22 +15,25 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.StatementRecorder;
-import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.TransactionWriter;
-import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.ReservedCollections;
-import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import java.util.HashSet;
@@ -69,17 +73,36 @@ public final class Editor {
         }
     }
 
-    private final WriteParts parts;
-    private final Transactions transactions;
+    private final WriteUnits units;
+    private final Views views;
+    private final WriteChecks checks;
+    private final DocumentPreparer preparer;
+    private final Inserter inserter;
+    private final TransactionWriters transactions;
 
-    public Editor(WriteParts parts, Transactions transactions) {
+    public Editor(
+            WriteUnits units,
+            Views views,
+            WriteChecks checks,
+            DocumentPreparer preparer,
+            Inserter inserter,
+            TransactionWriters transactions) {
         this.transactions = transactions;
-        this.parts = parts;
+        this.units = units;
+        this.views = views;
+        this.checks = checks;
+        this.preparer = preparer;
+        this.inserter = inserter;
+    }
+
+    /** Returns an editor that skips the steps that a command bypasses. */
+    public Editor bypassing(Bypass bypass) {
+        return new Editor(units, views, checks, preparer.bypassing(bypass), inserter.bypassing(bypass), transactions);
     }
 
     /** Fills in the empty timestamps of a replacement document, as an insert does. */
     public RawDocument dated(RawDocument replacement) {
-        return parts.dated(replacement);
+        return preparer.fillTimestamps(replacement);
     }
 
     /**
@@ -107,14 +130,13 @@ public final class Editor {
         startStatement(namespace, operation);
         // With a limit of one, a sort holds only one document.
         Selection first = new Selection(selection.query().limited(1), selection.test(), selection.context());
-        Optional<Transaction> transaction = transactions.of(operation);
+        Optional<TransactionWriter> transaction = transactions.of(operation, preparer);
         if (transaction.isPresent()) {
-            return new TransactionWriter(parts, transaction.get(), operation)
-                    .one(namespace, first, edit, upsert, recorded.answer());
+            return transaction.get().one(namespace, first, edit, upsert, recorded.answer());
         }
         awaitPrepared(namespace, selection, operation);
-        try (PresentView present = recorded.session().present(parts.views())) {
-            return one(namespace, first, edit, upsert, recorded, present, operation);
+        try (LatestSnapshot snapshot = recorded.session().snapshot(units)) {
+            return one(namespace, first, edit, upsert, recorded, snapshot, operation);
         }
     }
 
@@ -124,14 +146,14 @@ public final class Editor {
             Edit edit,
             Optional<Supplier<RawDocument>> upsert,
             StatementRecorder recorded,
-            PresentView present,
+            LatestSnapshot snapshot,
             Operation operation) {
         CommandException duplicate = null;
-        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        CatalogWatch watch = checks.watch(operation, namespace);
         while (true) {
             operation.checkAlive();
             watch.note();
-            View view = present.get();
+            View view = snapshot.get();
             Optional<Row> found = first(namespace, selection, view, operation);
             if (found.isEmpty()) {
                 if (upsert.isEmpty()) {
@@ -141,7 +163,7 @@ public final class Editor {
                     // The conflicting document does not match the filter.
                     throw duplicate;
                 }
-                present.close();
+                snapshot.close();
                 InsertOutcome inserted = upsert(namespace, upsert.get().get(), recorded, watch, operation);
                 if (inserted.errors().isEmpty()) {
                     return new EditOutcome(inserted.last().orElseThrow());
@@ -149,8 +171,7 @@ public final class Editor {
                 CommandException error = inserted.errors().getFirst().error();
                 if (error.code() == ErrorCode.STALE_CONFIG
                         && operation.options().shardVersion().isPresent()) {
-                    parts.guard()
-                            .check(operation, namespace, parts.views().catalog().find(namespace));
+                    checks.guard().check(operation, namespace, views.catalog().find(namespace));
                     throw DocumentOwnership.wouldChangeOwningShard();
                 }
                 if (error.code() != DUPLICATE_KEY) {
@@ -168,7 +189,7 @@ public final class Editor {
                     false,
                     Map.of(found.get().id(), found.get().document()),
                     recorded,
-                    present,
+                    snapshot,
                     operation);
             if (result.blocked()) {
                 recorded.session().await(watch);
@@ -188,17 +209,17 @@ public final class Editor {
             StatementRecorder recorded,
             CatalogWatch watch,
             Operation operation) {
-        Term term = parts.terms().current();
-        try (LockSet standing = term.locks().begin()) {
-            Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
+        PrimaryState primary = units.primary();
+        try (LockSet standing = primary.locks().begin()) {
+            Optional<CollectionEntry> collection = views.catalog().find(namespace);
             if (recorded.session().isRetryable()
                     && collection.flatMap(CollectionEntry::ownership).isPresent()) {
-                standing.manyDocuments(collection.orElseThrow().ident(), term.nextMany());
+                standing.manyDocuments(collection.orElseThrow().ident(), primary.nextMany());
                 if (isBlocked(namespace)) {
                     recorded.session().await(watch);
                 }
             }
-            return new Inserter(parts, transactions).insert(namespace, List.of(document), true, recorded, operation);
+            return inserter.insert(namespace, List.of(document), true, recorded, operation);
         }
     }
 
@@ -212,7 +233,7 @@ public final class Editor {
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
         startStatement(namespace, operation);
         PreparedReads.await(
-                parts.views(),
+                views,
                 PreparedReads.ANY_TIME,
                 new ReadScope(
                         namespace::equals,
@@ -221,25 +242,26 @@ public final class Editor {
                                         .documents()
                                         .test(document))),
                 operation);
-        try (PresentView present = recorded.session().present(parts.views())) {
-            return new EditBatch(parts, namespace, recorded, present, operation).run(statements);
+        operation.checkAlive(); // Do not continue after a batch whose outcome is unknown.
+        try (WriteUnit unit = units.begin(recorded.session().snapshot(units))) {
+            return new EditBatch(unit, units, checks, preparer, namespace, recorded, operation).run(statements);
         }
     }
 
     /** A statement that changes nothing may have seen writes that are later than the operation's own. */
     private void startStatement(Namespace namespace, Operation operation) {
-        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
+        checks.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         operation.writes().clearTime();
     }
 
     /** Locks alone would miss a document that matches only after a prepared transaction's write. */
     private void awaitPrepared(Namespace namespace, Selection selection, Operation operation) {
-        PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation);
+        PreparedReads.await(views, PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation);
     }
 
     private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
         Optional<CollectionEntry> collection = view.find(namespace);
-        parts.checkWrite(operation, namespace, collection);
+        checks.checkWrite(operation, namespace, collection);
         collection.ifPresent(CollectionEntry::checkIsCollection);
         return collection.flatMap(entry -> selection.first(view, entry));
     }
@@ -253,9 +275,9 @@ public final class Editor {
     public EditOutcome many(
             Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within, Operation operation) {
         startStatement(namespace, operation);
-        Optional<Transaction> transaction = transactions.of(operation);
+        Optional<TransactionWriter> transaction = transactions.of(operation, preparer);
         if (transaction.isPresent()) {
-            return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);
+            return transaction.get().many(namespace, selection, edit, within);
         }
         awaitPrepared(namespace, selection, operation);
         return excludingMigrations(
@@ -281,21 +303,21 @@ public final class Editor {
 
     private EditOutcome excludingMigrations(
             Namespace namespace, Operation operation, BiFunction<View, CollectionEntry, EditOutcome> edits) {
-        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        CatalogWatch watch = checks.watch(operation, namespace);
         while (true) {
             operation.checkAlive();
             watch.note();
-            Term term = parts.terms().current();
-            try (LockSet standing = term.locks().begin()) {
-                Optional<CollectionEntry> known = parts.views().catalog().find(namespace);
+            PrimaryState primary = units.primary();
+            try (LockSet standing = primary.locks().begin()) {
+                Optional<CollectionEntry> known = views.catalog().find(namespace);
                 if (known.isEmpty()) {
-                    parts.checkWrite(operation, namespace, known);
+                    checks.checkWrite(operation, namespace, known);
                     return EditOutcome.NOTHING;
                 }
-                standing.manyDocuments(known.get().ident(), term.nextMany());
-                try (View view = parts.views().open()) {
+                standing.manyDocuments(known.get().ident(), primary.nextMany());
+                try (View view = views.open()) {
                     Optional<CollectionEntry> collection = view.find(namespace);
-                    parts.checkWrite(operation, namespace, collection);
+                    checks.checkWrite(operation, namespace, collection);
                     collection.ifPresent(CollectionEntry::checkIsCollection);
                     if (collection.isPresent()
                             && collection.get().ident() == known.get().ident()
@@ -311,7 +333,7 @@ public final class Editor {
     }
 
     private boolean isBlocked(Namespace namespace) {
-        return parts.views().catalog().find(namespace).filter(Editor::isBlocked).isPresent();
+        return views.catalog().find(namespace).filter(Editor::isBlocked).isPresent();
     }
 
     static boolean isBlocked(CollectionEntry collection) {
@@ -336,7 +358,7 @@ public final class Editor {
             Row row = execution.next();
             while (row != null) {
                 long bytes = 0;
-                int factor = parts.proposer().bulkFactor();
+                int factor = units.bulkFactor();
                 while (row != null
                         && bytes < WriteLimits.PROPOSAL_BYTES
                         && group.size() < factor * WriteLimits.PROPOSAL_DOCUMENTS) {
@@ -366,7 +388,7 @@ public final class Editor {
 
     /** Finds the records to which shard key updates have moved documents since a snapshot. */
     private List<Lookup.Found> relocated(View scanned, CollectionEntry collection, List<RawDocument> documents) {
-        try (View now = parts.views().open()) {
+        try (View now = views.open()) {
             return documents.stream()
                     .flatMap(document ->
                             Lookup.all(now, collection, collection.collation().key(document.find("_id"))).stream())
@@ -387,13 +409,13 @@ public final class Editor {
             Map<RecordId, RawDocument> group,
             Operation operation) {
         Namespace namespace = scanned.namespace();
-        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        CatalogWatch watch = checks.watch(operation, namespace);
         while (true) {
             operation.checkAlive();
             watch.note();
-            try (PresentView present = new PresentView(parts.views())) {
+            try (LatestSnapshot snapshot = units.newSnapshot()) {
                 EditGroup.Result result = group(
-                        namespace, selection, edit, scanned, true, group, StatementRecorder.NOT, present, operation);
+                        namespace, selection, edit, scanned, true, group, StatementRecorder.NOT, snapshot, operation);
                 if (!result.blocked()) {
                     return result;
                 }
@@ -411,20 +433,29 @@ public final class Editor {
             boolean many,
             Map<RecordId, RawDocument> seen,
             StatementRecorder recorded,
-            PresentView present,
+            LatestSnapshot snapshot,
             Operation operation) {
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collection(namespace, false, operation);
-        Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
-        if (collection.isEmpty() || collection.get().ident() != scanned.ident()) {
-            locks.close();
-            if (many) {
-                throw ErrorCode.QUERY_PLAN_KILLED.because(
-                        "Collection %s was dropped or renamed during the write", namespace);
+        try (WriteUnit unit = units.begin(snapshot)) {
+            unit.locks().collection(namespace, false, operation);
+            Optional<CollectionEntry> collection = unit.catalog().find(namespace);
+            if (collection.isEmpty() || collection.get().ident() != scanned.ident()) {
+                if (many) {
+                    throw ErrorCode.QUERY_PLAN_KILLED.because(
+                            "Collection %s was dropped or renamed during the write", namespace);
+                }
+                return EditGroup.Result.NOTHING;
             }
-            return EditGroup.Result.NOTHING;
+            return new EditGroup(
+                            unit,
+                            checks.guard(),
+                            preparer,
+                            collection.get(),
+                            selection,
+                            edit,
+                            many,
+                            recorded,
+                            operation)
+                    .run(seen);
         }
-        return new EditGroup(parts, term, locks, collection.get(), selection, edit, many, recorded, present, operation)
-                .run(seen);
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.node.crud;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -14,31 +15,31 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.session.StatementRecorder;
-import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.TransactionWriter;
-import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.PresentView;
+import io.ostraka.node.write.CappedEviction;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.PendingCommit;
 import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.ReservedCollections;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.output.OutCollection;
-import io.ostraka.replication.Fate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +49,31 @@ public final class Inserter {
 
     private record Ready(int index, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
 
-    private record InFlight(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, int documents, int end) {}
+    /** A group that is committing. It ends before the index {@code end}. */
+    private record InFlight(PendingCommit commit, int documents, int end) {}
 
-    private final WriteParts parts;
-    private final Transactions transactions;
+    private final WriteUnits units;
+    private final WriteChecks checks;
+    private final DocumentPreparer preparer;
+    private final CollectionWriter collections;
+    private final TransactionWriters transactions;
 
-    public Inserter(WriteParts parts, Transactions transactions) {
+    public Inserter(
+            WriteUnits units,
+            WriteChecks checks,
+            DocumentPreparer preparer,
+            CollectionWriter collections,
+            TransactionWriters transactions) {
         this.transactions = transactions;
-        this.parts = parts;
+        this.units = units;
+        this.checks = checks;
+        this.preparer = preparer;
+        this.collections = collections;
+    }
+
+    /** Returns an inserter that skips the steps that a command bypasses. */
+    public Inserter bypassing(Bypass bypass) {
+        return new Inserter(units, checks, preparer.bypassing(bypass), collections, transactions);
     }
 
     public InsertOutcome insert(
@@ -70,11 +88,11 @@ public final class Inserter {
             boolean ordered,
             StatementRecorder recorded,
             Operation operation) {
-        Optional<Transaction> transaction = transactions.of(operation);
+        Optional<TransactionWriter> transaction = transactions.of(operation, preparer);
         if (transaction.isPresent()) {
-            return new TransactionWriter(parts, transaction.get(), operation).insert(namespace, documents);
+            return transaction.get().insert(namespace, documents);
         }
-        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
+        checks.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Run run = new Run(namespace, documents, ordered, recorded, operation);
         run.all();
         return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));
@@ -118,7 +136,7 @@ public final class Inserter {
             this.ordered = ordered;
             this.recorded = recorded;
             this.operation = operation;
-            this.watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+            this.watch = checks.watch(operation, namespace);
         }
 
         void all() {
@@ -160,48 +178,45 @@ public final class Inserter {
             InFlight previous = inFlight;
             inFlight = null;
             if (previous != null) {
-                parts.proposer().await(previous.locks, previous.fate, previous.changes, operation);
+                previous.commit.await(operation);
                 inserted += previous.documents;
                 settled = previous.end;
             }
         }
 
+        /** Locks the collection and inserts the next group, unless it must first create the collection or wait for a migration. */
         private void step() {
-            parts.proposer().checkDisk();
+            units.admission().checkDisk();
             watch.note();
-            Term term = parts.terms().current();
-            boolean alone = isCapped(parts.views().catalog().find(namespace));
-            LockSet locks = term.locks().begin().collection(namespace, alone, operation);
-            boolean handedOn = false;
-            try {
-                Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
-                if (isCapped(collection) && !alone) {
+            Optional<CollectionEntry> collection;
+            try (WriteUnit unit = units.begin(recorded.session().snapshot(units))) {
+                boolean exclusive = isCapped(unit.catalog().find(namespace));
+                unit.locks().collection(namespace, exclusive, operation);
+                collection = unit.catalog().find(namespace);
+                if (isCapped(collection) && !exclusive) {
                     return; // The collection was created or converted during the wait; retry.
                 }
-                parts.checkWrite(operation, namespace, collection);
+                checks.checkWrite(operation, namespace, collection);
                 collection.ifPresent(CollectionEntry::checkIsCollection);
-                handedOn = true;
-                if (collection.isEmpty()) {
-                    locks.close();
-                    awaitInFlight();
-                    checkImplicitCreate(namespace);
-                    parts.guard().checkImplicitCreate(operation, namespace);
-                    new CollectionWriter(parts).createImplicitly(namespace, operation);
-                } else if (!group(term, locks, collection.get())) {
-                    recorded.session().await(watch);
+                if (collection.isPresent() && insertGroup(unit, collection.get())) {
+                    return;
                 }
-            } finally {
-                if (!handedOn) {
-                    locks.close();
-                }
+            }
+            if (collection.isPresent()) {
+                recorded.session().await(watch);
+            } else {
+                createCollection();
             }
         }
 
         /** Refuses to recreate the temporary collection of an {@code $out}, which is dropped after a failover. */
-        private static void checkImplicitCreate(Namespace namespace) {
+        private void createCollection() {
+            awaitInFlight();
             if (OutCollection.isOne(namespace)) {
                 throw OutCollection.dropped(namespace);
             }
+            checks.guard().checkImplicitCreate(operation, namespace);
+            collections.createImplicitly(namespace, operation);
         }
 
         /** Inserts into a capped collection are serialized, so that RecordId order is insertion order. */
@@ -209,77 +224,67 @@ public final class Inserter {
             return collection.isPresent() && collection.get().capped().isPresent();
         }
 
-        /** Inserts the next group. Returns false if its first document is in a critical section. */
-        private boolean group(Term term, LockSet locks, CollectionEntry collection) {
-            boolean proposed = false;
-            try {
-                int from = next;
-                List<Ready> group = prepare(collection);
-                List<IndexKey> keys = new ArrayList<>();
-                group.forEach(ready -> keys.addAll(UniqueCheck.toLock(ready.keys)));
-                List<RecordId> ids = lock(term, locks, collection, group);
-                locks.keys(keys, operation);
-                ChangeList changes = parts.changes();
-                recorded.session().undo();
-                bytes = 0;
-                int evaluated = 0;
-                int count;
-                boolean moreToEvict;
-                try (PresentView present = recorded.session().present(parts.views());
-                        UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
-                    CollectionEntry now = unique.collection();
-                    if (group.size() > 1) {
-                        unique.announce(keys);
-                    }
-                    while (evaluated < group.size()) {
-                        Ready ready = group.get(evaluated);
-                        DocumentOwnership placement = DocumentOwnership.of(now, collection, ready.shardKey);
-                        boolean blocked = placement == DocumentOwnership.BLOCKED;
-                        boolean failed =
-                                !blocked && !insert(changes, unique, now, ids.get(evaluated), ready, placement);
-                        // The earlier documents may evict the duplicate from a capped collection.
-                        if (blocked
-                                || (failed
-                                        && changes.records() > 0
-                                        && now.capped().isPresent())) {
-                            next = ready.index;
-                            errors.removeIf(error -> error.index() >= ready.index);
-                            stopped = false;
-                            break;
-                        }
-                        if (failed && ordered) {
-                            next = documents.size();
-                            errors.removeIf(error -> error.index() > ready.index);
-                            stopped = true;
-                            break;
-                        }
-                        evaluated++;
-                    }
-                    count = changes.records();
-                    moreToEvict = count > 0 && parts.capped().evict(present.get(), now, count, bytes, changes);
+        /** Prepares, locks, checks and commits the next group. Returns false if its first document is in a critical section. */
+        private boolean insertGroup(WriteUnit unit, CollectionEntry collection) {
+            int from = next;
+            List<Ready> group = prepare(unit, collection);
+
+            List<RecordId> ids = lockNewRecords(unit, collection, group);
+            List<IndexKey> keys = new ArrayList<>();
+            group.forEach(ready -> keys.addAll(UniqueCheck.toLock(ready.keys)));
+            unit.locks().keys(keys, operation);
+
+            ChangeList changes = unit.changes();
+            recorded.session().undo();
+            CollectionEntry now;
+            try (UniqueCheck unique = UniqueCheck.of(unit.snapshot(), collection)) {
+                now = unique.collection();
+                if (group.size() > 1) {
+                    unique.announce(keys);
                 }
-                if (inFlight != null) {
-                    changes.encodeAhead();
-                }
-                // A later document must not commit if an earlier proposal fails.
+                addAll(changes, unique, collection, group, ids);
+            }
+            int count = changes.documents();
+            boolean moreToEvict = count > 0 && CappedEviction.evict(unit, now, count, bytes);
+
+            if (inFlight != null) {
+                changes.encodeAhead();
+            }
+            awaitInFlight(); // A later document must not commit if an earlier group fails.
+            recorded.session().addTo(unit, collection.uuid());
+            inFlight = new InFlight(unit.commitAsync(operation), count, next);
+            if (count == 0 || moreToEvict || stopped || next == documents.size()) {
                 awaitInFlight();
-                recorded.session().addTo(changes, collection.uuid(), locks);
-                proposed = true;
-                if (count > 0 && !moreToEvict && !stopped && next < documents.size()) {
-                    inFlight = new InFlight(
-                            locks, parts.proposer().submit(locks, changes, operation), changes, count, next);
-                    return true;
+            }
+            if (moreToEvict) {
+                CappedEviction.evictAll(units, collection, operation);
+            }
+            return next > from || stopped;
+        }
+
+        /** Adds the documents that pass their checks. It stops at one that must wait, or at an ordered insert's first error. */
+        private void addAll(
+                ChangeList changes, UniqueCheck unique, CollectionEntry locked, List<Ready> group, List<RecordId> ids) {
+            CollectionEntry now = unique.collection();
+            bytes = 0;
+            for (int i = 0; i < group.size(); i++) {
+                Ready ready = group.get(i);
+                DocumentOwnership placement = DocumentOwnership.of(now, locked, ready.shardKey);
+                boolean blocked = placement == DocumentOwnership.BLOCKED;
+                boolean failed = !blocked && !insert(changes, unique, now, ids.get(i), ready, placement);
+                // The earlier documents may evict the duplicate from a capped collection.
+                if (blocked
+                        || (failed && changes.documents() > 0 && now.capped().isPresent())) {
+                    next = ready.index;
+                    errors.removeIf(error -> error.index() >= ready.index);
+                    stopped = false;
+                    return;
                 }
-                parts.proposer().propose(locks, changes, operation);
-                inserted += count;
-                settled = next;
-                if (moreToEvict) {
-                    parts.capped().trim(collection, operation);
-                }
-                return next > from || stopped;
-            } finally {
-                if (!proposed) {
-                    locks.close();
+                if (failed && ordered) {
+                    next = documents.size();
+                    errors.removeIf(error -> error.index() > ready.index);
+                    stopped = true;
+                    return;
                 }
             }
         }
@@ -293,7 +298,7 @@ public final class Inserter {
                 DocumentOwnership placement) {
             try {
                 if (placement == DocumentOwnership.UNOWNED) {
-                    throw parts.guard().unowned(operation, collection);
+                    throw checks.guard().unowned(operation, collection);
                 }
                 GlobalIndexChanges.checkNone(
                         collection, null, new GlobalIndexChanges.Image(ready.document, ready.keys));
@@ -304,7 +309,7 @@ public final class Inserter {
                 changes.insert(collection, id, ready.document, ready.keys, true);
                 bytes += ready.document.size();
 
-                ready.shardKey.ifPresent(key -> parts.guard().wrote(collection, key, ready.document.size()));
+                ready.shardKey.ifPresent(key -> checks.guard().wrote(collection, key, ready.document.size()));
                 last = Optional.of(ready.document);
                 return true;
             } catch (CommandException refused) {
@@ -314,20 +319,20 @@ public final class Inserter {
         }
 
         /** Prepares up to one proposal of documents. An ordered insert stops at the first invalid one. */
-        private List<Ready> prepare(CollectionEntry collection) {
+        private List<Ready> prepare(WriteUnit unit, CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;
             ProposalKeys heldKeys = new ProposalKeys();
-            int factor = parts.proposer().bulkFactor();
+            int factor = units.bulkFactor();
             while (next < documents.size()
                     && !heldKeys.isFull()
                     && !WriteLimits.isInsertFull(group.size(), bytes, factor)) {
                 int index = next++;
                 try {
-                    RawDocument document = parts.prepare(collection, documents.get(index));
+                    RawDocument document = preparer.prepare(collection, documents.get(index));
                     checkFits(collection, document);
-                    parts.validators().check(collection, document, operation);
-                    List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+                    preparer.validate(collection, document, operation);
+                    List<DocumentKeys> keys = unit.keys(collection, document);
                     heldKeys.add(keys);
                     group.add(new Ready(index, document, keys, DocumentOwnership.shardKey(collection, document)));
                     bytes += document.size();
@@ -355,11 +360,12 @@ public final class Inserter {
             }
         }
 
-        private List<RecordId> lock(Term term, LockSet locks, CollectionEntry collection, List<Ready> group) {
+        private List<RecordId> lockNewRecords(WriteUnit unit, CollectionEntry collection, List<Ready> group) {
+            LockSet locks = unit.locks();
             locks.recordKeyPattern(collection.ident(), collection.ownership());
             List<RecordId> ids = new ArrayList<>();
             for (Ready ready : group) {
-                RecordId id = term.nextRecord(collection, ready.document);
+                RecordId id = unit.primary().nextRecord(collection, ready.document);
                 locks.document(collection.ident(), id, ready.shardKey, operation);
                 ids.add(id);
             }

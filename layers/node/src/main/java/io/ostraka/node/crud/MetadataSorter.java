@@ -18,11 +18,12 @@ import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.UnsortedSeries;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.plan.FindQuery;
@@ -55,32 +56,38 @@ public final class MetadataSorter {
     private static final Duration THROTTLE = Duration.ofMillis(5);
     private static final Duration RESCAN_DELAY = Duration.ofMinutes(5);
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final AtomicWrite atomicWrite;
     private final Editor editor;
     private final Supplier<RunContext> contexts;
     private final Operation operation;
 
     /** Creates the task; {@code editor} must bypass validation, and {@code operation} is killed at step-down. */
-    public MetadataSorter(WriteParts parts, Editor editor, Supplier<RunContext> contexts, Operation operation) {
-        this.parts = parts;
+    public MetadataSorter(
+            WriteUnits units,
+            Views views,
+            AtomicWrite atomicWrite,
+            Editor editor,
+            Supplier<RunContext> contexts,
+            Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.atomicWrite = atomicWrite;
         this.editor = editor;
         this.contexts = contexts;
         this.operation = operation;
     }
 
     public void run() {
-        UnsortedSeries received = parts.terms().current().unsortedSeries();
+        UnsortedSeries received = units.primary().unsortedSeries();
         if (!series().isEmpty() && !isDone()) {
             sortStored(received);
         }
         received.awaitFirst(operation);
         if (isDone()) {
-            var _ = new AtomicWrite(parts)
-                    .run(
-                            List.of(Catalog.SET_CONFIG),
-                            List.of(),
-                            operation,
-                            write -> write.delete(Catalog.SET_CONFIG, DONE));
+            var _ = atomicWrite.run(
+                    List.of(Catalog.SET_CONFIG), List.of(), operation, write -> write.delete(Catalog.SET_CONFIG, DONE));
         }
         sortReceived(received);
     }
@@ -89,7 +96,7 @@ public final class MetadataSorter {
     private void sortReceived(UnsortedSeries received) {
         List<Optional<Ownership>> scanned = List.of();
         while (true) {
-            long seen = parts.views().progress().catalogChanges();
+            long seen = views.progress().catalogChanges();
             List<CollectionEntry> pending =
                     series().stream().filter(received::contains).toList();
             List<Optional<Ownership>> owned =
@@ -97,20 +104,20 @@ public final class MetadataSorter {
             if (owned.equals(scanned) || sortAll(pending)) {
                 scanned = owned;
             }
-            var _ = operation.waitFor(parts.views().progress().catalogChangeAfter(seen), RESCAN_DELAY.toNanos());
+            var _ = operation.waitFor(views.progress().catalogChangeAfter(seen), RESCAN_DELAY.toNanos());
         }
     }
 
     private void sortStored(UnsortedSeries received) {
         // An earlier primary may have filled these resharding copies.
         series().stream().filter(MetadataSorter::isCopy).forEach(received::add);
-        boolean last = DataFormat.SORTED_SERIES_METADATA.isAllowedIn(StoredFormat.read(parts.views()));
+        boolean last = DataFormat.SORTED_SERIES_METADATA.isAllowedIn(StoredFormat.read(views));
         // A migration or rename can make a scan miss measurements.
         while (!sortAll(series())) {
             operation.sleep(RESCAN_DELAY);
         }
         if (last && received.isEmpty()) {
-            var _ = new AtomicWrite(parts).run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
+            var _ = atomicWrite.run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
                 write.put(Catalog.SET_CONFIG, new BsonDocument("_id", DONE));
                 return true;
             });
@@ -122,7 +129,7 @@ public final class MetadataSorter {
     }
 
     private boolean isDone() {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return view.find(Catalog.SET_CONFIG)
                     .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(DONE)))
                     .isPresent();
@@ -130,7 +137,7 @@ public final class MetadataSorter {
     }
 
     private List<CollectionEntry> series() {
-        return parts.views().catalog().all(CollectionTrait.TIME_SERIES).stream()
+        return views.catalog().all(CollectionTrait.TIME_SERIES).stream()
                 .filter(entry -> entry.options().getDocument("timeseries").containsKey("metaField"))
                 .toList();
     }
@@ -171,7 +178,7 @@ public final class MetadataSorter {
         do {
             List<BsonValue> ids = new ArrayList<>();
             CollectionEntry series;
-            try (View view = parts.views().open()) {
+            try (View view = views.open()) {
                 series = view.catalog().byIdent(ident).orElse(null);
                 if (series == null) {
                     return found;
@@ -212,8 +219,7 @@ public final class MetadataSorter {
                 .collated(series.collation());
         // The editor holds the collection lock, under which the name may belong to another collection.
         Edit sort = Edit.of(
-                before -> parts.views()
-                        .catalog()
+                before -> views.catalog()
                         .find(series.namespace())
                         .map(now -> Buckets.normalize(now, before))
                         .filter(sorted -> !sorted.equals(before))

@@ -5,13 +5,14 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
-import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +78,9 @@ public final class OplogTruncator implements Runnable {
     /** Base images are deleted one by one, so a larger excess takes several checks. */
     private static final long MAX_IMAGE_BYTES = 1L << 30;
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final Clock clock;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
     private final Operation operation;
@@ -89,8 +92,16 @@ public final class OplogTruncator implements Runnable {
      * @param neededFrom the earliest cluster time still needed, or -1 for none
      * @param operation killed to stop the task
      */
-    public OplogTruncator(WriteParts parts, Supplier<Limits> limits, LongSupplier neededFrom, Operation operation) {
-        this.parts = parts;
+    public OplogTruncator(
+            WriteUnits units,
+            Views views,
+            Clock clock,
+            Supplier<Limits> limits,
+            LongSupplier neededFrom,
+            Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.clock = clock;
         this.limits = limits;
         this.neededFrom = neededFrom;
         this.operation = operation;
@@ -102,7 +113,7 @@ public final class OplogTruncator implements Runnable {
 
         try {
             while (true) {
-                CompletableFuture<Void> written = parts.views().progress().oplogReaches(next);
+                CompletableFuture<Void> written = views.progress().oplogReaches(next);
                 // Also without writes: the limit may have shrunk, or the retention time passed.
                 if (operation.waitFor(written, CHECK_INTERVAL_NANOS)) {
                     operation.await(written);
@@ -129,7 +140,7 @@ public final class OplogTruncator implements Runnable {
 
     private boolean isWellOverLimit() {
         Limits bounds = limits.get();
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return view.oplogTotals().bytes() - bounds.bytes() > bounds.everyBytes();
         }
     }
@@ -138,11 +149,11 @@ public final class OplogTruncator implements Runnable {
     public void trim() {
         Limits bounds = limits.get();
         long needed = neededFrom.getAsLong();
-        long now = parts.clock().wallMillis();
+        long now = clock.wallMillis();
         long upTo = 0;
         long bytes = 0;
         long entries = 0;
-        try (View view = parts.views().open();
+        try (View view = views.open();
                 OplogReader reader = new OplogReader(view, 0, 0);
                 var images = new OplogImages.Released(view.store())) {
             long excess = view.oplogTotals().bytes() - bounds.bytes();
@@ -172,10 +183,10 @@ public final class OplogTruncator implements Runnable {
             return;
         }
         upTo = Long.compareUnsigned(upTo, needed) < 0 ? upTo : needed;
-        LockSet locks = parts.terms().current().locks().begin();
-        ChangeList changes = parts.changes();
-        changes.truncateOplog(upTo, entries, bytes);
-        parts.proposer().propose(locks, changes, operation);
+        try (WriteUnit unit = units.begin()) {
+            unit.changes().truncateOplog(upTo, entries, bytes);
+            unit.commit(operation);
+        }
         LogEvent.log(LOG.atInfo(), 20_000_014, "Truncated the oplog by {bytes} bytes", bytes);
     }
 }

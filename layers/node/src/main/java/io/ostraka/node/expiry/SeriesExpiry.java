@@ -7,12 +7,13 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.storage.Keys;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,14 +22,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SeriesExpiry {
-    private final WriteParts parts;
+    private final Views views;
+    private final IntSupplier bulkFactor;
     private final Editor editor;
     private final Operation operation;
     private byte[] position = {};
     private boolean finished;
 
-    SeriesExpiry(WriteParts parts, Editor editor, Operation operation) {
-        this.parts = parts;
+    SeriesExpiry(Views views, IntSupplier bulkFactor, Editor editor, Operation operation) {
+        this.views = views;
+        this.bulkFactor = bulkFactor;
         this.editor = editor;
         this.operation = operation;
     }
@@ -36,7 +39,7 @@ final class SeriesExpiry {
     /** Examines about {@code limit} expired measurements, and returns the number that it deleted. */
     long takeTurn(CollectionEntry series, Selection expired, int limit) {
         long deleted = 0;
-        try (View view = parts.views().open();
+        try (View view = views.open();
                 SeriesScan scan = expired.scanSeries(view, series, position)) {
             for (int examined = 0; examined < limit && !finished; ) {
                 NavigableMap<RecordId, RawDocument> group = nextGroup(scan);
@@ -52,7 +55,7 @@ final class SeriesExpiry {
 
     private NavigableMap<RecordId, RawDocument> nextGroup(SeriesScan scan) {
         NavigableMap<RecordId, RawDocument> group = new TreeMap<>();
-        int maxDocuments = parts.proposer().bulkFactor() * WriteLimits.PROPOSAL_DOCUMENTS;
+        int maxDocuments = bulkFactor.getAsInt() * WriteLimits.PROPOSAL_DOCUMENTS;
         long bytes = 0;
         while (!finished && group.size() < maxDocuments && bytes < WriteLimits.PROPOSAL_BYTES) {
             int rows = scan.next();

@@ -3,14 +3,16 @@ package io.ostraka.node.expiry;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.transaction.PreparedWriter;
+import io.ostraka.node.transaction.OutcomeCleaner;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,13 +39,20 @@ public final class SessionExpiry implements Runnable {
         public static final Limits DEFAULT = new Limits(Duration.ofMinutes(30), Duration.ofMinutes(5));
     }
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final SessionWriter sessions;
+    private final Clock clock;
     private final Limits limits;
     private final Operation operation;
 
     /** Creates the task, which stops when {@code operation} is killed. */
-    public SessionExpiry(WriteParts parts, Limits limits, Operation operation) {
-        this.parts = parts;
+    public SessionExpiry(
+            WriteUnits units, Views views, SessionWriter sessions, Clock clock, Limits limits, Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.sessions = sessions;
+        this.clock = clock;
         this.limits = limits;
         this.operation = operation;
     }
@@ -69,11 +78,11 @@ public final class SessionExpiry implements Runnable {
 
     /** Deletes the decisions of prepared transactions that no remaining snapshot can precede. */
     public int forgetDecisions() {
-        long before = parts.clock().wallMillis() - limits.kept().toMillis();
-        PreparedWriter writer = new PreparedWriter(parts);
+        long before = clock.wallMillis() - limits.kept().toMillis();
+        OutcomeCleaner cleaner = new OutcomeCleaner(units);
         int forgotten = 0;
         while (true) {
-            int now = writer.forgetDecisions(before, operation);
+            int now = cleaner.deleteBatch(before, operation);
             if (now == 0) {
                 return forgotten;
             }
@@ -83,9 +92,9 @@ public final class SessionExpiry implements Runnable {
 
     /** Deletes expired records and returns their number. */
     public int expire() {
-        long before = parts.clock().wallMillis() - limits.kept().toMillis();
+        long before = clock.wallMillis() - limits.kept().toMillis();
         List<RawDocument> old = new ArrayList<>();
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             Optional<CollectionEntry> collection = view.find(ReservedCollections.TRANSACTIONS);
             if (collection.isEmpty()) {
                 return 0;
@@ -99,11 +108,11 @@ public final class SessionExpiry implements Runnable {
                 }
             }
         }
-        SessionWriter writer = new SessionWriter(parts);
+
         int forgotten = 0;
         for (int from = 0; from < old.size(); from += WriteLimits.BACKGROUND_DOCUMENTS) {
             int to = Math.min(old.size(), from + WriteLimits.BACKGROUND_DOCUMENTS);
-            forgotten += writer.forget(old.subList(from, to), before, operation);
+            forgotten += sessions.forget(old.subList(from, to), before, operation);
         }
         return forgotten;
     }

@@ -4,15 +4,18 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.crud.Editor;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.Edit;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.filter.FilterPrinter;
@@ -56,7 +59,10 @@ public final class TtlMonitor implements Runnable {
         }
     }
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final BackgroundScheduler background;
     private final Editor editor;
     private final Supplier<RunContext> contexts;
     private final TtlSchedule schedule;
@@ -67,8 +73,18 @@ public final class TtlMonitor implements Runnable {
 
     /** Creates the task; {@code operation} is killed at step-down. */
     public TtlMonitor(
-            WriteParts parts, Editor editor, Supplier<RunContext> contexts, TtlSchedule schedule, Operation operation) {
-        this.parts = parts;
+            WriteUnits units,
+            Views views,
+            PlacementGuard guard,
+            BackgroundScheduler background,
+            Editor editor,
+            Supplier<RunContext> contexts,
+            TtlSchedule schedule,
+            Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.guard = guard;
+        this.background = background;
         this.editor = editor;
         this.contexts = contexts;
         this.schedule = schedule;
@@ -100,7 +116,7 @@ public final class TtlMonitor implements Runnable {
     public long expire() {
         long deleted = 0;
         Set<Integer> pending = allRules();
-        long listedNanos = parts.clock().nanos();
+        long listedNanos = background.clock().nanos();
         while (!pending.isEmpty() && schedule.isOn()) {
             long round = round(pending);
             deleted += round;
@@ -109,9 +125,10 @@ public final class TtlMonitor implements Runnable {
             }
             // A long backlog must not delay the next turn of the other indexes.
             if (!pending.isEmpty()
-                    && parts.clock().nanos() - listedNanos >= schedule.pause().toNanos()) {
+                    && background.clock().nanos() - listedNanos
+                            >= schedule.pause().toNanos()) {
                 pending = allRules();
-                listedNanos = parts.clock().nanos();
+                listedNanos = background.clock().nanos();
             }
         }
         return deleted;
@@ -120,7 +137,7 @@ public final class TtlMonitor implements Runnable {
     /** Returns the idents of all TTL rules. */
     public Set<Integer> allRules() {
         Set<Integer> idents = new TreeSet<>();
-        for (CollectionEntry collection : parts.views().catalog().all(CollectionTrait.EXPIRING)) {
+        for (CollectionEntry collection : views.catalog().all(CollectionTrait.EXPIRING)) {
             idents.addAll(TtlRule.allOf(collection).keySet());
         }
         return idents;
@@ -132,11 +149,11 @@ public final class TtlMonitor implements Runnable {
         seriesPasses.keySet().retainAll(pending);
         for (int ident : List.copyOf(pending)) {
             operation.checkAlive();
-            Optional<TtlRule> rule = TtlRule.find(parts.views().catalog(), ident);
+            Optional<TtlRule> rule = TtlRule.find(views.catalog(), ident);
             if (rule.filter(TtlRule::isBlocked).isPresent()) {
                 continue;
             }
-            long began = parts.clock().nanos();
+            long began = background.clock().nanos();
             Turn turn = rule.map(found -> takeTurn(ident, found)).orElse(Turn.NONE);
             deleted += turn.deleted();
             schedule.countDeleted(turn.deleted());
@@ -145,7 +162,7 @@ public final class TtlMonitor implements Runnable {
                 seriesPasses.remove(ident);
             }
             if (turn.deleted() > 0 || turn.leftBacklog()) {
-                parts.background().pace(began, operation);
+                background.pace(began, operation);
             }
         }
         return deleted;
@@ -156,14 +173,14 @@ public final class TtlMonitor implements Runnable {
         try {
             int limit = turnLimit(collection);
             Selection expired = Selection.of(
-                    rule.expiredAt(parts.clock().wallMillis()).limited(limit),
+                    rule.expiredAt(background.clock().wallMillis()).limited(limit),
                     contexts.get().with(rule.collation()).allowingCollectionScans());
             if (!collection.globalIndexes().isEmpty()) {
                 return deleteWithGlobalIndexes(rule, expired, limit);
             }
             if (collection.isInSeriesOrder()) {
-                SeriesExpiry pass =
-                        seriesPasses.computeIfAbsent(ident, _ -> new SeriesExpiry(parts, editor, operation));
+                SeriesExpiry pass = seriesPasses.computeIfAbsent(
+                        ident, _ -> new SeriesExpiry(views, units::bulkFactor, editor, operation));
                 return new Turn(pass.takeTurn(collection, expired, limit), !pass.isFinished());
             }
             return new Turn(
@@ -183,7 +200,7 @@ public final class TtlMonitor implements Runnable {
     }
 
     private int turnLimit(CollectionEntry collection) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             Totals totals = view.totals(collection);
             long meanBytes = totals.bytes() / Math.max(1, totals.documents());
             return Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
@@ -194,7 +211,7 @@ public final class TtlMonitor implements Runnable {
     private Turn deleteWithGlobalIndexes(TtlRule rule, Selection expired, int limit) {
         BsonArray ids = new BsonArray();
         long bytes = 0;
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             Optional<CollectionEntry> current =
                     view.catalog().byIdent(rule.collection().ident());
             if (current.isPresent()) {
@@ -218,12 +235,11 @@ public final class TtlMonitor implements Runnable {
                         FilterPrinter.print(expired.query().filter()),
                         new BsonDocument("_id", new BsonDocument("$in", ids)))));
         return new Turn(
-                parts.guard()
-                        .expire(
-                                operation,
-                                rule.collection().namespace(),
-                                filter,
-                                rule.collation().toDocument()),
+                guard.expire(
+                        operation,
+                        rule.collection().namespace(),
+                        filter,
+                        rule.collation().toDocument()),
                 bytes < TURN_ID_BYTES ? limit : ids.size());
     }
 }

@@ -2,6 +2,8 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
@@ -9,7 +11,8 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.Multikey;
 import io.ostraka.storage.RecordWatch;
 import java.util.List;
@@ -22,7 +25,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class IndexBuild {
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final BackgroundScheduler background;
+    private final SpillSpace spill;
     private final Namespace namespace;
     private final List<Integer> idents;
     private final Operation operation;
@@ -31,8 +37,18 @@ final class IndexBuild {
     private long done;
     private boolean ended;
 
-    IndexBuild(WriteParts parts, Namespace namespace, List<Integer> idents, Operation operation) {
-        this.parts = parts;
+    IndexBuild(
+            WriteUnits units,
+            Views views,
+            BackgroundScheduler background,
+            SpillSpace spill,
+            Namespace namespace,
+            List<Integer> idents,
+            Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.background = background;
+        this.spill = spill;
         this.namespace = namespace;
         this.idents = idents;
         this.operation = operation;
@@ -40,9 +56,8 @@ final class IndexBuild {
     }
 
     void run() {
-        boolean tracked =
-                DataFormat.VERSIONED_PROPOSALS.isAllowedIn(parts.format().getAsInt());
-        CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
+        boolean tracked = DataFormat.VERSIONED_PROPOSALS.isAllowedIn(units.format());
+        CollectionEntry collection = IndexWriter.target(views.catalog(), namespace);
         List<IndexEntry> indexes = idents.stream()
                 .map(ident -> IndexWriter.find(collection, ident))
                 .toList();
@@ -52,9 +67,9 @@ final class IndexBuild {
                 .min(RecordId::compareTo)
                 .orElseThrow();
         while (!ended) {
-            try (RecordWatch watch = parts.views().watchRecords(collection);
-                    SegmentSorter sorter = new SegmentSorter(
-                            idents.size(), BulkLimits.SORT_BYTES, parts.spill(), operation::checkAlive)) {
+            try (RecordWatch watch = views.watchRecords(collection);
+                    SegmentSorter sorter =
+                            new SegmentSorter(idents.size(), BulkLimits.SORT_BYTES, spill, operation::checkAlive)) {
                 scanSegment(sorter);
                 for (int i = 0; i < indexes.size(); i++) {
                     IndexEntry index = indexes.get(i);
@@ -65,7 +80,8 @@ final class IndexBuild {
                     long entries = sorter.entries(i);
                     sorter.drain(
                             i,
-                            sorted -> new IndexLoader(parts, namespace, index.ident(), sorted, watch, operation)
+                            sorted -> new IndexLoader(
+                                            units, background, namespace, index.ident(), sorted, watch, operation)
                                     .run(entries, completion));
                 }
             }
@@ -74,10 +90,11 @@ final class IndexBuild {
 
     private void scanSegment(SegmentSorter sorter) {
         long total;
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             total = view.totals(IndexWriter.target(view.catalog(), namespace)).documents();
         }
-        try (KeyScan scan = new KeyScan(parts, namespace, idents, scanned, total, operation)) {
+        try (KeyScan scan =
+                new KeyScan(views, units.indexer(), background, namespace, idents, scanned, total, operation)) {
             while (!ended && !sorter.isFull()) {
                 operation.checkAlive();
                 operation
@@ -85,7 +102,7 @@ final class IndexBuild {
                         .works(new OperationStats.Work(
                                 "Index Build: scanning collection", Math.min(done, total), total));
                 KeyScan.Slice slice = scan.next();
-                long began = parts.clock().nanos();
+                long began = background.clock().nanos();
                 for (int i = 0; i < idents.size(); i++) {
                     KeyScan.IndexEntries found = slice.indexes().get(i);
                     for (EntryBuffer.Entry entry : found.entries) {
@@ -97,7 +114,7 @@ final class IndexBuild {
                 scanned = slice.upTo();
                 ended = slice.last();
                 if (!ended) {
-                    parts.background().pace(began, operation);
+                    background.pace(began, operation);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
@@ -9,15 +10,15 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
-import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.PendingCommit;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.sort.KeyedRuns;
-import io.ostraka.replication.Fate;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordSet;
 import io.ostraka.storage.RecordWatch;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,7 +50,8 @@ final class IndexLoader {
 
     private record Keyed(RecordId id, DocumentKeys keys) {}
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final BackgroundScheduler background;
     private final Namespace namespace;
     private final int ident;
     private final Iterator<KeyedRuns.Row> sorted;
@@ -66,16 +67,18 @@ final class IndexLoader {
     private List<Keyed> batch = new ArrayList<>();
     private long batchBytes;
     private long done;
-    private Runnable inFlight = () -> {};
+    private PendingCommit inFlight = PendingCommit.NOTHING;
 
     IndexLoader(
-            WriteParts parts,
+            WriteUnits units,
+            BackgroundScheduler background,
             Namespace namespace,
             int ident,
             Iterator<KeyedRuns.Row> sorted,
             RecordWatch watch,
             Operation operation) {
-        this.parts = parts;
+        this.units = units;
+        this.background = background;
         this.namespace = namespace;
         this.ident = ident;
         this.sorted = sorted;
@@ -87,16 +90,15 @@ final class IndexLoader {
     void run(long total, CatalogChange completion) {
         boolean last = false;
         while (!last) {
-            long began = parts.clock().nanos();
+            long began = background.clock().nanos();
             operation.checkAlive();
             operation
                     .examined()
                     .works(new OperationStats.Work(
                             "Index Build: inserting keys from external sorter into index", done, total));
-            LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
-            boolean proposed = false;
-            try {
-                ChangeList changes = nextBatch(locks);
+            try (WriteUnit unit = units.begin()) {
+                unit.locks().collection(namespace, false, operation);
+                ChangeList changes = nextBatch(unit);
                 last = !sorted.hasNext() && contended.isEmpty();
                 if (last) {
                     changes.catalog(completion);
@@ -106,53 +108,47 @@ final class IndexLoader {
                 }
                 changes.encodeAhead();
                 awaitInFlight();
-                proposed = true;
-                CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
-                inFlight = () -> parts.proposer().await(locks, fate, changes, operation);
-            } finally {
-                if (!proposed) {
-                    locks.close();
-                }
+                inFlight = unit.commitAsync(operation);
             }
             if (!last) {
                 // The batch in flight releases its locks when it commits.
-                parts.background().pace(began, operation);
+                background.pace(began, operation);
             }
         }
         awaitInFlight();
     }
 
     private void awaitInFlight() {
-        Runnable previous = inFlight;
-        inFlight = () -> {};
-        previous.run();
+        PendingCommit previous = inFlight;
+        inFlight = PendingCommit.NOTHING;
+        previous.await(operation);
     }
 
-    private ChangeList nextBatch(LockSet locks) {
-        CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
+    private ChangeList nextBatch(WriteUnit unit) {
+        CollectionEntry collection = IndexWriter.target(unit.catalog(), namespace);
         IndexEntry index = IndexWriter.find(collection, ident);
         batch = new ArrayList<>();
         batchBytes = 0;
         if (contended.isEmpty()) {
-            takeSorted(collection, index, locks);
+            takeSorted(collection, index, unit);
         } else {
             // The queue yields record order, which is the lock order.
             for (int i = 0; i < WriteLimits.BACKGROUND_DOCUMENTS && hasRoom() && !contended.isEmpty(); i++) {
                 RecordId id = contended.remove();
-                locks.document(collection.ident(), id, Optional.empty(), operation);
-                addCurrent(collection, index, id);
+                unit.locks().document(collection.ident(), id, Optional.empty(), operation);
+                addCurrent(unit, collection, index, id);
             }
         }
         if (index.isUnique() && index.hasCurrentKeys()) {
-            checkUnique(collection, index, locks);
+            checkUnique(collection, index, unit);
         }
-        ChangeList changes = parts.changes();
+        ChangeList changes = unit.changes();
         batch.forEach(each -> changes.index(collection, each.id(), each.keys()));
         return changes;
     }
 
-    private void takeSorted(CollectionEntry collection, IndexEntry index, LockSet locks) {
-        int limit = parts.background().isYielding() ? YIELDING_BATCH_ENTRIES : BATCH_ENTRIES;
+    private void takeSorted(CollectionEntry collection, IndexEntry index, WriteUnit unit) {
+        int limit = background.isYielding() ? YIELDING_BATCH_ENTRIES : BATCH_ENTRIES;
         for (int i = 0; i < limit && hasRoom() && sorted.hasNext(); i++) {
             EntryBuffer.Entry entry = EntryBuffer.Entry.of(sorted.next());
             done++;
@@ -161,32 +157,31 @@ final class IndexLoader {
                 continue;
             }
 
-            if (!tryLock(collection, id, locks)) {
+            if (!tryLock(collection, id, unit)) {
                 superseded.add(id.number());
                 contended.add(id);
             } else if (watch.hasChanged(id.number())) {
                 superseded.add(id.number());
-                addCurrent(collection, index, id);
+                addCurrent(unit, collection, index, id);
             } else {
                 add(id, new DocumentKeys(index, Set.of(entry.key()), 0));
             }
         }
     }
 
-    private boolean tryLock(CollectionEntry collection, RecordId id, LockSet locks) {
-        if (locks.tryDocument(collection.ident(), id, Optional.empty())) {
+    private boolean tryLock(CollectionEntry collection, RecordId id, WriteUnit unit) {
+        if (unit.locks().tryDocument(collection.ident(), id, Optional.empty())) {
             return true;
         }
         // The previous batch holds the document if it has another of its keys.
         awaitInFlight();
-        return locks.tryDocument(collection.ident(), id, Optional.empty());
+        return unit.locks().tryDocument(collection.ident(), id, Optional.empty());
     }
 
-    private void addCurrent(CollectionEntry collection, IndexEntry index, RecordId id) {
-        try (View now = parts.views().open()) {
-            now.document(collection, id)
-                    .ifPresent(document -> add(id, parts.indexer().keys(collection, index, document)));
-        }
+    private void addCurrent(WriteUnit unit, CollectionEntry collection, IndexEntry index, RecordId id) {
+        unit.snapshot()
+                .document(collection, id)
+                .ifPresent(document -> add(id, units.indexer().keys(collection, index, document)));
     }
 
     private void add(RecordId id, DocumentKeys keys) {
@@ -201,14 +196,14 @@ final class IndexLoader {
     }
 
     /** Orphans may share a key, so the documents of repeated keys are fetched to find their owner. */
-    private void checkUnique(CollectionEntry collection, IndexEntry index, LockSet locks) {
+    private void checkUnique(CollectionEntry collection, IndexEntry index, WriteUnit unit) {
         List<IndexKey> keys = UniqueCheck.toLock(batch.stream().map(Keyed::keys).toList());
         if (keys.isEmpty()) {
             return;
         }
-        locks.keys(keys, operation);
-        try (View view = parts.views().open();
-                UniqueCheck check = new UniqueCheck(view, collection)) {
+        unit.locks().keys(keys, operation);
+        View view = unit.snapshot();
+        try (UniqueCheck check = new UniqueCheck(view, collection)) {
             Set<KeyString> repeated =
                     repeatedKeys(view, index, keys.stream().map(IndexKey::key).toList());
             for (Keyed each : batch) {

@@ -7,9 +7,11 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.PrimaryState;
 import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +25,13 @@ import org.slf4j.LoggerFactory;
 final class IndexRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(IndexRebuilder.class);
 
-    private final WriteParts parts;
+    private final Views views;
+    private final CollectionWriter collections;
     private final IndexWriter writer;
 
-    IndexRebuilder(WriteParts parts, IndexWriter writer) {
-        this.parts = parts;
+    IndexRebuilder(Views views, CollectionWriter collections, IndexWriter writer) {
+        this.views = views;
+        this.collections = collections;
         this.writer = writer;
     }
 
@@ -36,7 +40,7 @@ final class IndexRebuilder {
         forEachOutdated((namespace, index) -> replace(
                 namespace,
                 index.ident(),
-                outdated -> outdated.rebuilding(parts.terms().current().nextIdent(outdated.definition())),
+                (primary, outdated) -> outdated.rebuilding(primary.nextIdent(outdated.definition())),
                 operation));
         forEachOutdated((namespace, index) -> {
             LogEvent.log(
@@ -49,13 +53,13 @@ final class IndexRebuilder {
             replace(
                     namespace,
                     index.ident(),
-                    built -> new IndexEntry(built.ident(), built.definition(), built.state(), built.multikey()),
+                    (_, built) -> new IndexEntry(built.ident(), built.definition(), built.state(), built.multikey()),
                     operation);
         });
     }
 
     private void forEachOutdated(BiConsumer<Namespace, IndexEntry> action) {
-        for (CollectionEntry collection : parts.views().catalog().all()) {
+        for (CollectionEntry collection : views.catalog().all()) {
             for (IndexEntry index : collection.indexes()) {
                 if (!index.hasCurrentKeys()) {
                     action.accept(collection.namespace(), index);
@@ -64,10 +68,15 @@ final class IndexRebuilder {
         }
     }
 
-    private void replace(Namespace namespace, int ident, UnaryOperator<IndexEntry> change, Operation operation) {
-        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+    private void replace(
+            Namespace namespace,
+            int ident,
+            BiFunction<PrimaryState, IndexEntry, IndexEntry> change,
+            Operation operation) {
+        var _ = collections.change(namespace, operation, (unit, existing) -> {
+            ChangeList changes = unit.changes();
             CollectionEntry collection = IndexWriter.present(existing, namespace);
-            IndexEntry next = change.apply(IndexWriter.find(collection, ident));
+            IndexEntry next = change.apply(unit.primary(), IndexWriter.find(collection, ident));
             if (next.ident() != ident) {
                 changes.catalog(new CatalogChange.DropIndex(collection.ident(), ident));
             }

@@ -10,6 +10,8 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.SpillSpace;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
@@ -25,9 +27,10 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.ReservedCollections;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteChecks;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
@@ -55,15 +58,36 @@ public final class IndexWriter {
     /** The result of {@code createIndexes}. */
     public record Created(int before, int after, boolean createdCollection) {}
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final WriteChecks checks;
+    private final CollectionWriter collections;
+    private final BackgroundScheduler background;
+    private final SpillSpace spill;
 
-    public IndexWriter(WriteParts parts) {
-        this.parts = parts;
+    public IndexWriter(
+            WriteUnits units,
+            Views views,
+            WriteChecks checks,
+            CollectionWriter collections,
+            BackgroundScheduler background,
+            SpillSpace spill) {
+        this.units = units;
+        this.views = views;
+        this.checks = checks;
+        this.collections = collections;
+        this.background = background;
+        this.spill = spill;
+    }
+
+    /** Returns a writer whose changes produce no change events. */
+    public IndexWriter fromMigrate() {
+        return new IndexWriter(units.fromMigrate(), views, checks, collections.fromMigrate(), background, spill);
     }
 
     /** Returns the period as primary in which a build would start now. Throws if this member is not primary. */
     public Leadership leadership() {
-        return parts.terms().current().leadership();
+        return units.primary().leadership();
     }
 
     /**
@@ -73,20 +97,20 @@ public final class IndexWriter {
      */
     public Created create(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
 
-        parts.checkAccess(operation, namespace, access(definitions));
+        checks.checkAccess(operation, namespace, access(definitions));
         boolean createdCollection = false;
-        if (parts.views().catalog().find(namespace).isEmpty()) {
-            parts.guard().checkImplicitCreate(operation, namespace);
-            createdCollection = new CollectionWriter(parts).createImplicitly(namespace, operation);
+        if (views.catalog().find(namespace).isEmpty()) {
+            checks.guard().checkImplicitCreate(operation, namespace);
+            createdCollection = collections.createImplicitly(namespace, operation);
         }
-        int before = parts.views().catalog().get(namespace).listedIndexes().size();
+        int before = views.catalog().get(namespace).listedIndexes().size();
         List<Integer> others = new ArrayList<>();
         do {
             others.clear();
             buildAll(namespace, own -> begin(namespace, definitions, own, others, operation), operation);
         } while (!areReady(namespace, others, operation));
         return new Created(
-                before, parts.views().catalog().get(namespace).listedIndexes().size(), createdCollection);
+                before, views.catalog().get(namespace).listedIndexes().size(), createdCollection);
     }
 
     /** Indexes that can reject or delete documents count as an alteration of their collection. */
@@ -104,13 +128,15 @@ public final class IndexWriter {
     public void rebuild(Namespace namespace, Operation operation) {
         buildAll(
                 namespace,
-                own -> new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
-                    parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
+                own -> collections.change(namespace, operation, (unit, existing) -> {
+                    PrimaryState primary = unit.primary();
+                    ChangeList changes = unit.changes();
+                    checks.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
                     CollectionEntry entry = present(existing, namespace);
                     entry.checkNoIndexBuild("rebuild the indexes of");
                     for (IndexEntry index :
                             entry.indexes().subList(1, entry.indexes().size())) {
-                        own.add(term.nextIdent(index.definition()));
+                        own.add(primary.nextIdent(index.definition()));
                         changes.catalog(new CatalogChange.PutIndex(
                                 entry.ident(),
                                 new IndexEntry(own.getLast(), index.definition(), IndexEntry.State.BUILDING, 0)));
@@ -122,21 +148,21 @@ public final class IndexWriter {
 
     /** Runs a build. {@code start} lists the new indexes before it proposes them, because it can fail after they commit. */
     private void buildAll(Namespace namespace, Consumer<List<Integer>> start, Operation operation) {
-        Term term = parts.terms().current();
+        PrimaryState primary = units.primary();
         List<Integer> building = new ArrayList<>();
         try {
             start.accept(building);
             if (!building.isEmpty()) {
-                parts.proposer().checkDisk();
+                units.admission().checkDisk();
                 // A command that only waits for another build, or that builds for $out, ends with its client.
                 operation.setOutlivesClient(operation.command().equals("createIndexes"));
-                new IndexBuild(parts, namespace, building, operation).run();
+                new IndexBuild(units, views, background, spill, namespace, building, operation).run();
             }
             finish(namespace, building, operation);
         } catch (RuntimeException | OutOfMemoryError failed) {
             // After a shutdown the build resumes, as after a crash.
             if (!(failed instanceof CommandException error && error.code() == ErrorCode.INTERRUPTED_AT_SHUTDOWN)) {
-                abandon(namespace, building, term);
+                abandon(namespace, building, primary);
             }
             throw failed;
         } finally {
@@ -147,8 +173,8 @@ public final class IndexWriter {
     /** Waits for builds to end. Returns false if one was aborted. */
     private boolean areReady(Namespace namespace, List<Integer> building, Operation operation) {
         while (true) {
-            long seen = parts.views().progress().catalogChanges();
-            CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+            long seen = views.progress().catalogChanges();
+            CollectionEntry entry = present(views.catalog().find(namespace), namespace);
             List<IndexEntry> left = entry.indexes().stream()
                     .filter(index -> building.contains(index.ident()))
                     .toList();
@@ -158,7 +184,7 @@ public final class IndexWriter {
             if (left.stream().allMatch(IndexEntry::isReady)) {
                 return true;
             }
-            var _ = operation.await(parts.views().progress().catalogChangeAfter(seen));
+            var _ = operation.await(views.progress().catalogChangeAfter(seen));
         }
     }
 
@@ -169,14 +195,16 @@ public final class IndexWriter {
             List<Integer> building,
             List<Integer> others,
             Operation operation) {
-        if (new CollectionWriter(parts).alreadySatisfies(namespace, entry -> hasAll(entry, definitions), operation)) {
+        if (collections.alreadySatisfies(namespace, entry -> hasAll(entry, definitions), operation)) {
             return;
         }
-        var _ = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing, access(definitions));
+        var _ = collections.change(namespace, operation, (unit, existing) -> {
+            PrimaryState primary = unit.primary();
+            ChangeList changes = unit.changes();
+            checks.checkDdl(operation, namespace, existing, access(definitions));
             CollectionEntry entry = present(existing, namespace);
             boolean empty;
-            try (View view = parts.views().open()) {
+            try (View view = views.open()) {
                 empty = view.totals(entry).documents() == 0;
             }
             for (IndexDefinition definition : definitions) {
@@ -188,13 +216,10 @@ public final class IndexWriter {
                             .forEach(index -> others.add(index.ident()));
                     continue;
                 }
-                DefinitionLimit.check(parts.views().catalog(), definition.toDocument());
+                DefinitionLimit.check(views.catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
-                        term.nextIdent(definition),
-                        StoredFormat.assignKeyRules(parts.views(), entry, definition),
-                        state,
-                        0);
+                        primary.nextIdent(definition), StoredFormat.assignKeyRules(views, entry, definition), state, 0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -224,10 +249,14 @@ public final class IndexWriter {
 
     /** Adds an index of a collection without documents. */
     public static void addReady(
-            Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
+            Views views,
+            PrimaryState primary,
+            CollectionEntry collection,
+            IndexDefinition definition,
+            ChangeList changes) {
         DefinitionLimit.check(views.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
-                term.nextIdent(definition),
+                primary.nextIdent(definition),
                 StoredFormat.assignKeyRules(views, collection, definition),
                 IndexEntry.State.READY,
                 0);
@@ -275,9 +304,9 @@ public final class IndexWriter {
 
     /** Resumes builds that a failover or restart interrupted. */
     public void resume(Operation operation) {
-        new IndexRebuilder(parts, this).rebuildAll(operation);
-        Term term = parts.terms().current();
-        for (CollectionEntry entry : parts.views().catalog().all()) {
+        new IndexRebuilder(views, collections, this).rebuildAll(operation);
+        PrimaryState primary = units.primary();
+        for (CollectionEntry entry : views.catalog().all()) {
             resumeTogether(entry, operation);
             for (IndexEntry index : entry.indexes()) {
                 if (!index.isReady() && index.hasCurrentKeys()) {
@@ -292,7 +321,7 @@ public final class IndexWriter {
                                 index.name(),
                                 entry.namespace(),
                                 failed.getMessage());
-                        abandon(entry.namespace(), List.of(index.ident()), term);
+                        abandon(entry.namespace(), List.of(index.ident()), primary);
                     }
                 }
             }
@@ -307,7 +336,7 @@ public final class IndexWriter {
                 .toList();
         if (idents.size() > 1) {
             try {
-                new IndexBuild(parts, entry.namespace(), idents, operation).run();
+                new IndexBuild(units, views, background, spill, entry.namespace(), idents, operation).run();
             } catch (CommandException | StorageFailure | OutOfMemoryError failed) {
                 LOG.debug("Resuming the index builds on {} separately", entry.namespace(), failed);
             }
@@ -315,7 +344,7 @@ public final class IndexWriter {
     }
 
     void build(Namespace namespace, int ident, Operation operation) {
-        new IndexBuild(parts, namespace, List.of(ident), operation).run();
+        new IndexBuild(units, views, background, spill, namespace, List.of(ident), operation).run();
     }
 
     static CollectionEntry target(Catalog catalog, Namespace namespace) {
@@ -336,8 +365,9 @@ public final class IndexWriter {
         if (idents.isEmpty()) {
             return;
         }
-        var _ = new CollectionWriter(parts).change(namespace, operation, (_, _, changes) -> {
-            CollectionEntry entry = target(parts.views().catalog(), namespace);
+        var _ = collections.change(namespace, operation, (unit, _) -> {
+            ChangeList changes = unit.changes();
+            CollectionEntry entry = target(views.catalog(), namespace);
             for (int ident : idents) {
                 replacedBy(entry, find(entry, ident))
                         .ifPresent(old -> changes.catalog(new CatalogChange.DropIndex(entry.ident(), old.ident())));
@@ -354,15 +384,16 @@ public final class IndexWriter {
     }
 
     /** Drops unfinished indexes. After a step-down, the next primary resumes their builds instead. */
-    private void abandon(Namespace namespace, List<Integer> idents, Term term) {
+    private void abandon(Namespace namespace, List<Integer> idents, PrimaryState primary) {
         if (idents.isEmpty()) {
             return;
         }
         Cleanup.run(
-                parts,
-                term,
-                cleanup -> new CollectionWriter(parts).change(namespace, cleanup, (now, existing, changes) -> {
-                    existing.filter(_ -> now.equals(term))
+                background.clock(),
+                primary,
+                cleanup -> collections.change(namespace, cleanup, (unit, existing) -> {
+                    ChangeList changes = unit.changes();
+                    existing.filter(_ -> unit.primary().equals(primary))
                             .ifPresent(entry -> entry.indexes().stream()
                                     .filter(index -> !index.isReady() && idents.contains(index.ident()))
                                     .forEach(index -> addDrop(entry, index, changes)));
@@ -387,9 +418,10 @@ public final class IndexWriter {
     /** Drops indexes; {@code guarded} requires the operation's shard version to be current. */
     private int dropIf(Namespace namespace, Predicate<IndexEntry> which, boolean guarded, Operation operation) {
         int[] dropped = new int[1];
-        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+        var _ = collections.change(namespace, operation, (unit, existing) -> {
+            ChangeList changes = unit.changes();
             if (guarded) {
-                parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
+                checks.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
             }
             CollectionEntry entry = present(existing, namespace);
             if (!entry.ownership().filter(owned -> owned.key().hasHashed()).isPresent()) {
@@ -416,7 +448,7 @@ public final class IndexWriter {
      * @return the previous number of indexes
      */
     public int drop(Namespace namespace, List<String> names, Operation operation) {
-        CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+        CollectionEntry entry = present(views.catalog().find(namespace), namespace);
         for (String name : names) {
             IndexEntry index = entry.index(name)
                     .orElseThrow(() -> INDEX_NOT_FOUND.because("index not found with name [%s]", name));
@@ -435,10 +467,8 @@ public final class IndexWriter {
      * @return the previous number of indexes
      */
     public int dropPresent(Namespace namespace, UUID uuid, List<String> names, Operation operation) {
-        Optional<CollectionEntry> entry = parts.views()
-                .catalog()
-                .find(namespace)
-                .filter(found -> found.uuid().equals(uuid));
+        Optional<CollectionEntry> entry =
+                views.catalog().find(namespace).filter(found -> found.uuid().equals(uuid));
         if (entry.stream().flatMap(found -> found.indexes().stream()).anyMatch(index -> names.contains(index.name()))) {
             dropIf(
                     namespace,
@@ -451,7 +481,7 @@ public final class IndexWriter {
 
     /** Drops all but the {@code _id} and shard key indexes, and returns the previous number of indexes. */
     public int dropAll(Namespace namespace, Operation operation) {
-        CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+        CollectionEntry entry = present(views.catalog().find(namespace), namespace);
         dropIf(
                 namespace,
                 index -> !index.definition().isId()

@@ -3,15 +3,17 @@ package io.ostraka.node.index;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.Indexer;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.StorageFailure;
@@ -63,7 +65,9 @@ final class KeyScan implements AutoCloseable {
     private static final int SLICE_RECORDS = 8_192;
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    private final WriteParts parts;
+    private final Views views;
+    private final Indexer indexer;
+    private final BackgroundScheduler background;
     private final Namespace namespace;
     private final List<Integer> idents;
     private final Operation operation;
@@ -79,21 +83,24 @@ final class KeyScan implements AutoCloseable {
 
     /** Starts after a record. A collection of few documents is read on the calling thread. */
     KeyScan(
-            WriteParts parts,
+            Views views,
+            Indexer indexer,
+            BackgroundScheduler background,
             Namespace namespace,
             List<Integer> idents,
             RecordId after,
             long documents,
             Operation operation) {
-        this.parts = parts;
+        this.views = views;
+        this.indexer = indexer;
+        this.background = background;
         this.namespace = namespace;
         this.idents = idents;
         this.operation = operation;
         assigned = after.number();
         int threads = BulkLimits.threads(documents);
         executor = threads > 1 ? Thread.ofVirtual().name("index scan")::start : Runnable::run;
-        boolean ordered =
-                IndexWriter.target(parts.views().catalog(), namespace).order().isPresent();
+        boolean ordered = IndexWriter.target(views.catalog(), namespace).order().isPresent();
         parallelism = ordered ? 1 : threads;
         if (ordered) {
             tasks.add(start(after, Long.MAX_VALUE));
@@ -141,17 +148,17 @@ final class KeyScan implements AutoCloseable {
     }
 
     private Slice readAndPace(RecordId after, long to) {
-        long began = parts.clock().nanos();
+        long began = background.clock().nanos();
         Slice slice = read(after, to);
         if (!slice.last() && !closed) {
-            parts.background().pace(began, operation);
+            background.pace(began, operation);
         }
         return slice;
     }
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */
     private Slice read(RecordId after, long to) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
             List<IndexEntry> indexes = idents.stream()
                     .map(ident -> IndexWriter.find(collection, ident))
@@ -177,7 +184,7 @@ final class KeyScan implements AutoCloseable {
                     }
                     RawDocument parsed = RawDocument.of(document);
                     for (int i = 0; i < indexes.size(); i++) {
-                        bytes += entries.get(i).add(parts.indexer().keys(collection, indexes.get(i), parsed), upTo);
+                        bytes += entries.get(i).add(indexer.keys(collection, indexes.get(i), parsed), upTo);
                     }
                     documents++;
                 }

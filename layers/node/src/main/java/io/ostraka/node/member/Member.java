@@ -40,16 +40,18 @@ import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.TransactionEnds;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Indexer;
-import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.Terms;
+import io.ostraka.node.write.TablePacker;
 import io.ostraka.node.write.Validators;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteAdmission;
+import io.ostraka.node.write.WriteChecks;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.Engine;
@@ -92,8 +94,16 @@ public final class Member implements AutoCloseable {
     private final HybridClock clock;
     private final Views views;
     private final Profiles profiles;
-    private final WriteParts parts;
-    private final Transactions transactions = new Transactions();
+    private final WriteUnits units;
+    private final WriteChecks checks;
+    private final AtomicWrite atomicWrite;
+    private final CollectionWriter collections;
+    private final IndexWriter indexes;
+    private final SessionWriter sessions;
+    private final Transactions transactions;
+    private final TransactionWriters transactionWriters;
+    private final Inserter inserter;
+    private final Editor editor;
     private volatile LongSupplier oplogNeededFrom = () -> -1; // the greatest of all times, unsigned
     private final SpillFolder spilled;
     private final SpillSpace spill;
@@ -147,22 +157,27 @@ public final class Member implements AutoCloseable {
                 settings.replication(),
                 settings.opening()));
 
-        parts = new WriteParts(
+        WriteAdmission admission =
+                new WriteAdmission(disk, () -> machine.state().preparedBytes(), settings.clock());
+        Indexer indexer = new Indexer(context(() -> {}), set.format()::current);
+        units = new WriteUnits(set.group(), views, clock, admission, indexer, set.format()::known);
+        checks = new WriteChecks(views, settings.guard());
+        atomicWrite = new AtomicWrite(units, settings.ids());
+        collections = new CollectionWriter(units, views, checks, settings.ids(), settings.clock());
+        indexes = new IndexWriter(units, views, checks, collections, background, spill);
+        sessions = new SessionWriter(
+                units,
                 views,
-                new Terms(set.group(), views),
-                new Proposer(set.group(), clock, disk, () -> machine.state().preparedBytes()),
-                new Indexer(context(() -> {}), set.format()::current),
-                Validators.in(() -> context(() -> {})),
-                settings.guard(),
-                transactions::overtaken,
+                collections,
                 settings.clock(),
-                settings.ids(),
-                spill,
-                background,
-                set.format()::known,
-                false,
-                false);
-        set.writeWith(new AtomicWrite(parts));
+                (lsid, number) -> transactions().overtaken(lsid, number));
+        transactions = new Transactions(units, sessions, settings.clock());
+        DocumentPreparer preparer =
+                new DocumentPreparer(settings.ids(), Validators.in(() -> context(() -> {})), units::clockReading);
+        transactionWriters = new TransactionWriters(transactions, views, checks, preparer, collections, sessions);
+        inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
+        editor = new Editor(units, views, checks, preparer, inserter, transactionWriters);
+        set.writeWith(atomicWrite);
         if (fresh && set.group().isAlone()) {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
@@ -179,13 +194,11 @@ public final class Member implements AutoCloseable {
         fsyncLock = new FsyncLock(
                 engine.files(),
                 set,
-                parts.proposer().gate(),
+                admission.gate(),
                 () -> owner.isPresent() ? Optional.empty() : Optional.of(local().fsyncLock));
         machine.statistics().rowCounters().countUnless(this::isLeader);
         if (owner.isEmpty()) {
-            settings.resources()
-                    .pendingWrites()
-                    .register(engine, settings.setName(), parts.proposer()::pendingDiskBytes);
+            settings.resources().pendingWrites().register(engine, settings.setName(), admission::pendingDiskBytes);
         }
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
@@ -410,14 +423,18 @@ public final class Member implements AutoCloseable {
         return engine;
     }
 
-    /** What writers are made of, for commands. */
-    public WriteParts parts() {
-        return parts;
+    /** Begins this member's writes. */
+    public WriteUnits writeUnits() {
+        return units;
     }
 
-    /** The present leadership with its locks. */
-    public Term term() {
-        return parts.terms().current();
+    public WriteChecks writeChecks() {
+        return checks;
+    }
+
+    /** The space in which large sorts and groups spill to disk. */
+    public SpillSpace spill() {
+        return spill;
     }
 
     /** Whether it leads its set, so that it takes writes. */
@@ -483,37 +500,27 @@ public final class Member implements AutoCloseable {
     }
 
     public Inserter inserter() {
-        return new Inserter(parts, transactions);
+        return inserter;
     }
 
     public Editor editor() {
-        return new Editor(parts, transactions);
+        return editor;
     }
 
     public Inserter inserter(Bypass bypass) {
-        return new Inserter(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()), transactions);
+        return inserter.bypassing(bypass);
     }
 
     public Editor editor(Bypass bypass) {
-        return new Editor(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()), transactions);
+        return editor.bypassing(bypass);
     }
 
     public CollectionWriter collections() {
-        return new CollectionWriter(parts);
+        return collections;
     }
 
     public IndexWriter indexes() {
-        return new IndexWriter(parts);
-    }
-
-    /** The same without events: a move, or a shard's part of a change that another shard tells of. */
-    public CollectionWriter unseenCollections() {
-        return new CollectionWriter(parts.unseenWrites());
-    }
-
-    /** As {@link #unseenCollections}. */
-    public IndexWriter unseenIndexes() {
-        return new IndexWriter(parts.unseenWrites());
+        return indexes;
     }
 
     /** How much of the oplog is kept. */
@@ -539,26 +546,31 @@ public final class Member implements AutoCloseable {
         return transactions;
     }
 
-    /** Ends them. */
+    /** Prepares, commits and aborts transactions. */
     public TransactionEnds transactionEnds() {
-        return transactions.ends(parts);
+        return new TransactionEnds(units, views, settings.clock(), transactions, sessions, collections);
+    }
+
+    public TransactionWriters transactionWriters() {
+        return transactionWriters;
     }
 
     /** Keeps the records of retryable writes. */
     public SessionWriter sessions() {
-        return new SessionWriter(parts);
+        return sessions;
     }
 
     public AtomicWrite atomicWrite() {
-        return new AtomicWrite(parts);
+        return atomicWrite;
     }
 
     public MigrationWriter mover() {
-        return new MigrationWriter(parts);
+        return new MigrationWriter(
+                units, collections, new TablePacker(engine.files(), units::format), settings.clock());
     }
 
     public OrphanDeleter orphanDeleter() {
-        return new OrphanDeleter(parts);
+        return new OrphanDeleter(units);
     }
 
     /**
@@ -572,7 +584,7 @@ public final class Member implements AutoCloseable {
             Collection<Namespace> ownershipOf,
             Operation operation,
             AtomicWrite.Body<T> body) {
-        return new AtomicWrite(parts).run(collections, ownershipOf, operation, body);
+        return atomicWrite.run(collections, ownershipOf, operation, body);
     }
 
     /** Replicates a row that changes nothing, and waits until it is applied: everything decided before is then, too. */

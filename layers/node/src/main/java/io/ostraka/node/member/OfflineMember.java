@@ -4,8 +4,6 @@ import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.format.DataFormat;
-import io.ostraka.core.memory.SpillSpace;
-import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
@@ -20,8 +18,11 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.CommitDecisions;
+import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.StoredFormat;
@@ -30,10 +31,10 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.Indexer;
-import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.Terms;
-import io.ostraka.node.write.Validators;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteAdmission;
+import io.ostraka.node.write.WriteChecks;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replication.LocalGroup;
@@ -57,13 +58,14 @@ public final class OfflineMember implements AutoCloseable {
     private final Engine engine;
     private final HybridClock clock = new HybridClock(Clock.SYSTEM);
     private final Operation operation = Operation.ofProcess("restore", "admin", Deadline.never(Clock.SYSTEM));
+    private final Ids ids = Ids.system();
     private final StateMachine machine;
     private final Views views;
     /** The first time that the oplog covers if the checkpoint has none; otherwise 0. */
     private final long oplogStart;
 
     private @Nullable LocalGroup group;
-    private @Nullable WriteParts parts;
+    private @Nullable WriteUnits units;
 
     /** Opens the store in a directory that the caller keeps locked. */
     public OfflineMember(DataFolder folder, StorageResources resources) {
@@ -102,9 +104,14 @@ public final class OfflineMember implements AutoCloseable {
         if (oplogStart == 0) {
             return;
         }
-        ChangeList changes = parts().changes();
-        try (View view = views.open();
-                OplogReader reader = new OplogReader(view, 0, 0);
+        try (WriteUnit unit = units().begin()) {
+            truncateOplog(unit.snapshot(), unit.changes());
+            unit.commit(operation);
+        }
+    }
+
+    private void truncateOplog(View view, ChangeList changes) {
+        try (OplogReader reader = new OplogReader(view, 0, 0);
                 var images = new OplogImages.Released(view.store())) {
             long entries = view.oplogTotals().documents();
             long bytes = view.oplogTotals().bytes() - images.bytesBefore(-1);
@@ -117,7 +124,6 @@ public final class OfflineMember implements AutoCloseable {
                     entries,
                     bytes);
         }
-        parts().proposer().propose(parts().terms().current().locks().begin(), changes, operation);
     }
 
     /** Forgets the original members and identity, so that this member starts as a new replica set of one. */
@@ -129,7 +135,7 @@ public final class OfflineMember implements AutoCloseable {
     }
 
     public void write(Namespace namespace, Consumer<AtomicWrite.Evaluation> body) {
-        var _ = new AtomicWrite(parts()).run(List.of(namespace), List.of(), operation, write -> {
+        var _ = new AtomicWrite(units(), ids).run(List.of(namespace), List.of(), operation, write -> {
             body.accept(write);
             return true;
         });
@@ -137,18 +143,27 @@ public final class OfflineMember implements AutoCloseable {
 
     /** Returns the commits that this shard coordinated and that a participant may not have applied. */
     public List<CommitDecisions.Decision> decisions() {
-        return new Transactions().ends(parts()).decisions().all();
+        return transactionEnds().decisions().all();
     }
 
     /** Commits a prepared transaction, or aborts it if there is no commit time. */
     public void decide(TransactionId id, Optional<BsonTimestamp> commitTime) {
-        new Transactions().ends(parts()).applyDecision(new CommitRequests.DecisionRequest(id, commitTime), operation);
+        transactionEnds().applyDecision(new CommitRequests.DecisionRequest(id, commitTime), operation);
+    }
+
+    private TransactionEnds transactionEnds() {
+        WriteUnits started = units();
+        CollectionWriter collections =
+                new CollectionWriter(started, views, new WriteChecks(views, PlacementGuard.OPEN), ids, Clock.SYSTEM);
+        SessionWriter sessions = new SessionWriter(started, views, collections, Clock.SYSTEM, (_, _) -> {});
+        Transactions transactions = new Transactions(started, sessions, Clock.SYSTEM);
+        return new TransactionEnds(started, views, Clock.SYSTEM, transactions, sessions, collections);
     }
 
     /** The first call starts a new term, after which nothing can be replayed. */
-    private WriteParts parts() {
-        if (parts == null) {
-            Ids ids = Ids.system();
+    private WriteUnits units() {
+        if (units == null) {
+
             RunContext context = new RunContext(
                     Clock.SYSTEM.wallMillis(), clock.reading(), () -> {}, ids::random, QueryLimits.DEFAULT);
             group = LocalGroup.open(
@@ -156,23 +171,16 @@ public final class OfflineMember implements AutoCloseable {
                     machine,
                     ProposalCodec.encode(Proposal.noOp(clock.reading().getValue())),
                     ReplicationLimits.DEFAULT);
-            parts = new WriteParts(
+            DiskAdmission disk = new DiskAdmission(DiskMonitor.of(folder.path(), 0), () -> 0);
+            units = new WriteUnits(
+                    group,
                     views,
-                    new Terms(group, views),
-                    new Proposer(group, clock, new DiskAdmission(DiskMonitor.of(folder.path(), 0), () -> 0), () -> 0),
+                    clock,
+                    new WriteAdmission(disk, () -> 0, Clock.SYSTEM),
                     new Indexer(context, () -> DataFormat.LATEST),
-                    Validators.in(() -> context),
-                    PlacementGuard.OPEN,
-                    (_, _) -> {},
-                    Clock.SYSTEM,
-                    ids,
-                    SpillSpace.NONE,
-                    new BackgroundScheduler(Clock.SYSTEM),
-                    () -> DataFormat.FIRST,
-                    false,
-                    false);
+                    () -> DataFormat.FIRST);
         }
-        return parts;
+        return units;
     }
 
     /** Throws unless all changes are on disk. */

@@ -4,16 +4,19 @@ import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.MetadataSorter;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.expiry.TtlMonitor;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SealScheduler;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
 import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
@@ -39,32 +42,58 @@ final class PrimaryTasks {
     }
 
     void register(LongSupplier oplogNeededFrom) {
-        WriteParts parts = member.parts();
+        WriteUnits units = member.writeUnits();
+        Views views = member.views();
+        PlacementGuard guard = member.settings().guard();
+        Clock clock = member.settings().clock();
         Supplier<RunContext> contexts = () -> member.context(() -> {});
         add("index-builds", operation -> member.indexes().resume(operation));
         add(
                 "oplog-trim",
-                operation -> new OplogTruncator(parts, member.oplogBounds(), oplogNeededFrom, operation).run());
+                operation -> new OplogTruncator(units, views, clock, member.oplogBounds(), oplogNeededFrom, operation)
+                        .run());
         add(
                 "document-expiry",
                 operation -> new TtlMonitor(
-                                parts,
+                                units,
+                                views,
+                                guard,
+                                member.background(),
                                 member.editor(),
                                 contexts,
                                 member.parameters().expiry(),
                                 operation)
                         .run());
-        add("out-clean-up", operation -> new TemporaryCollectionCleaner(parts, operation).run());
-        add("member-disks", operation -> MemberDisks.watch(set, parts.proposer().flow(), operation));
+        add("out-clean-up", operation -> new TemporaryCollectionCleaner(units, member.collections(), operation).run());
+        add(
+                "member-disks",
+                operation -> MemberDisks.watch(set, units.admission().flow(), operation));
         add(
                 "time-series-metadata",
-                operation ->
-                        new MetadataSorter(parts, member.editor(new Bypass(true, true)), contexts, operation).run());
+                operation -> new MetadataSorter(
+                                units,
+                                views,
+                                member.atomicWrite(),
+                                member.editor(new Bypass(true, true)),
+                                contexts,
+                                operation)
+                        .run());
         add(
                 "time-series-sealing",
-                operation -> new SealScheduler(parts, member.parameters()::sealsTimeSeries, operation).run());
+                operation -> new SealScheduler(
+                                units,
+                                views,
+                                guard,
+                                member.background(),
+                                member.parameters()::sealsTimeSeries,
+                                operation)
+                        .run());
         add("set-follows", this::followConfig);
-        add("session-records", operation -> new SessionExpiry(parts, SessionExpiry.Limits.DEFAULT, operation).run());
+        add(
+                "session-records",
+                operation -> new SessionExpiry(
+                                units, views, member.sessions(), clock, SessionExpiry.Limits.DEFAULT, operation)
+                        .run());
     }
 
     private void add(String name, Consumer<Operation> task) {

@@ -9,6 +9,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.ProposalCodec;
@@ -19,11 +20,12 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.PendingCommit;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.TablePacker;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
-import io.ostraka.replication.Fate;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,10 +70,26 @@ public final class MigrationWriter {
     /** About the bytes that a proposal adds to each document, with three index entries. */
     private static final int ENCODED_BYTES = 160;
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final CollectionWriter collections;
+    private final TablePacker tables;
+    private final Clock clock;
 
-    public MigrationWriter(WriteParts parts) {
-        this.parts = parts;
+    public MigrationWriter(WriteUnits units, CollectionWriter collections, TablePacker tables, Clock clock) {
+        this.units = units.fromMigrate();
+        this.collections = collections;
+        this.tables = tables;
+        this.clock = clock;
+    }
+
+    /** Returns the writer of one donor's documents in a resharding. */
+    public ReshardWriter resharding(ReshardWriter.Stream stream) {
+        return new ReshardWriter(units, collections, tables, stream);
+    }
+
+    /** Returns whether a batch of this size is written as a table file. */
+    public boolean packs(long bytes) {
+        return tables.packs(bytes);
     }
 
     /**
@@ -83,28 +101,21 @@ public final class MigrationWriter {
     public Applied apply(Target target, List<CopiedChange> changes, List<Alongside> alongside, Operation operation) {
         TreeSet<Namespace> excluded = new TreeSet<>();
         for (Alongside each : alongside) {
-            if (parts.views().catalog().find(each.namespace()).isEmpty()) {
-                new CollectionWriter(parts).createImplicitly(each.namespace(), operation);
+            if (units.catalog().find(each.namespace()).isEmpty()) {
+                collections.createImplicitly(each.namespace(), operation);
             }
             excluded.add(each.namespace());
         }
-        parts.proposer().checkDisk();
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collections(List.of(target.namespace()), excluded, operation);
-        boolean proposed = false;
-        try (View view = parts.views().open()) {
-            Incoming incoming = evaluate(term, view, target, changes);
+        units.admission().checkDisk();
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collections(List.of(target.namespace()), excluded, operation);
+            Incoming incoming = evaluate(unit, target, changes);
             if (incoming.taken == changes.size()) {
                 alongside.forEach(incoming::store);
             }
-            incoming.lock(locks, operation);
-            proposed = true;
-            parts.proposer().propose(locks, incoming.changes, operation);
+            incoming.lock(unit.locks(), operation);
+            unit.commit(operation);
             return new Applied(incoming.taken, incoming.grown);
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
@@ -147,43 +158,30 @@ public final class MigrationWriter {
      */
     public Optional<Pending> submit(
             Target target, List<Cloned> documents, Optional<Pending> earlier, Runnable awaitTurn, Operation operation) {
-        parts.proposer().checkDisk();
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collection(target.namespace(), false, operation);
-        boolean proposed = false;
-        try {
-            Incoming incoming;
-            try (View view = parts.views().open()) {
-                incoming = new Incoming(term, view, target);
-                if (!incoming.insertAll(
-                        documents, earlier.map(batch -> batch.ids).orElse(Set.of()))) {
-                    return Optional.empty();
-                }
+        units.admission().checkDisk();
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collection(target.namespace(), false, operation);
+            Incoming incoming = new Incoming(unit, target);
+            if (!incoming.insertAll(documents, earlier.map(batch -> batch.ids).orElse(Set.of()))) {
+                return Optional.empty();
             }
-            ChangeList changes = incoming.changes;
             DocumentSum grown = incoming.grown;
-            TablePacker.pack(parts, incoming.target, changes);
-            changes.encodeAhead();
-            incoming.lock(locks, operation);
+            tables.pack(incoming.target, unit.changes());
+            unit.changes().encodeAhead();
+            incoming.lock(unit.locks(), operation);
             awaitTurn.run();
-            proposed = true;
-            long began = parts.clock().nanos();
-            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
-            return Optional.of(new Pending(
-                    incoming.here.keySet(), fate.thenApply(_ -> parts.clock().nanos() - began), () -> {
-                        // Keeping the changes until the commit would make the garbage collector copy them.
-                        parts.proposer().await(locks, fate, parts.changes(), operation);
+            long began = clock.nanos();
+            PendingCommit commit = unit.commitAsync(operation);
+            return Optional.of(
+                    new Pending(incoming.here.keySet(), commit.whenFinished(() -> clock.nanos() - began), () -> {
+                        commit.await(operation);
                         return grown;
                     }));
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
-    private Incoming evaluate(Term term, View view, Target target, List<CopiedChange> changes) {
-        Incoming incoming = new Incoming(term, view, target);
+    private Incoming evaluate(WriteUnit unit, Target target, List<CopiedChange> changes) {
+        Incoming incoming = new Incoming(unit, target);
         try (KeyLookup _ = incoming.equalIds) {
 
             incoming.changes.expect(changes.stream()
@@ -205,12 +203,12 @@ public final class MigrationWriter {
 
     /** The state of one batch. Not thread-safe. */
     private final class Incoming {
-        private final Term term;
+        private final PrimaryState primary;
         private final View view;
         private final CollectionEntry target;
         private final KeyRange range;
         private final KeyLookup equalIds;
-        private final ChangeList changes = parts.unseenWrites().changes();
+        private final ChangeList changes;
         /** The documents that this batch has read or written, by {@code _id}. */
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
 
@@ -220,9 +218,10 @@ public final class MigrationWriter {
         private final List<RecordId> touched = new ArrayList<>();
         private DocumentSum grown = DocumentSum.NONE;
 
-        Incoming(Term term, View view, Target into) {
-            this.term = term;
-            this.view = view;
+        Incoming(WriteUnit unit, Target into) {
+            primary = unit.primary();
+            view = unit.snapshot();
+            changes = unit.changes();
             this.target = view.catalog()
                     .find(into.namespace())
                     .filter(found -> found.uuid().equals(into.uuid()))
@@ -239,7 +238,7 @@ public final class MigrationWriter {
         /** Returns false, and leaves the batch unusable, unless all documents are new and fit in one proposal. */
         boolean insertAll(List<Cloned> documents, Set<KeyString> uncommitted) {
             try (KeyLookup _ = equalIds) {
-                long number = term.reserveRecords(target, documents.size());
+                long number = primary.reserveRecords(target, documents.size());
                 // No other writer can reach these records, and one lock suffices for those who wait for current
                 // writers.
                 touched.add(RecordId.of(number));
@@ -252,7 +251,7 @@ public final class MigrationWriter {
                             || keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
                         return false;
                     }
-                    term.unsortedSeries().inspect(target, document);
+                    primary.unsortedSeries().inspect(target, document);
                     changes.insert(target, target.recordId(document, number++), document, keys, false);
                     grown = grown.plus(DocumentSum.of(document));
                 }
@@ -261,7 +260,7 @@ public final class MigrationWriter {
         }
 
         private List<DocumentKeys> countedKeys(RawDocument document) {
-            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            List<DocumentKeys> keys = units.indexer().keys(target, document);
             keyBytes += DocumentKeys.bytes(keys);
             return keys;
         }
@@ -272,7 +271,7 @@ public final class MigrationWriter {
                 case CopiedChange.Put(var document) -> put(document);
                 case CopiedChange.Delete(var value) -> {
                     RawDocument named = new RawBuilder(64).value("_id", value).build();
-                    delete(parts.indexer()
+                    delete(units.indexer()
                             .keys(target.idIndex(), named)
                             .keys()
                             .iterator()
@@ -296,7 +295,7 @@ public final class MigrationWriter {
         }
 
         private void put(RawDocument document) {
-            term.unsortedSeries().inspect(target, document);
+            primary.unsortedSeries().inspect(target, document);
             List<DocumentKeys> keys = countedKeys(document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> equal = here.computeIfAbsent(id, this::find);
@@ -307,7 +306,7 @@ public final class MigrationWriter {
                             .findFirst();
             // A measurement moves when its time or metadata changes.
             RecordId record = had.filter(stored -> !target.relocates(stored, document))
-                    .orElseGet(() -> term.nextRecord(target, document));
+                    .orElseGet(() -> primary.nextRecord(target, document));
             touched.add(record);
             if (had.isPresent()) {
                 RawDocument before = present(had.get()).orElseThrow();
@@ -345,9 +344,9 @@ public final class MigrationWriter {
         private void insert(CollectionEntry collection, RawDocument row) {
             changes.insert(
                     collection,
-                    term.nextRecord(collection),
+                    primary.nextRecord(collection),
                     row,
-                    parts.indexer().keys(collection, row),
+                    units.indexer().keys(collection, row),
                     true);
         }
 
@@ -356,9 +355,9 @@ public final class MigrationWriter {
             Optional<Lookup.Found> had = Lookup.byId(view, collection, id);
             if (had.isPresent()) {
                 RawDocument before = had.get().document();
-                List<DocumentKeys> keys = parts.indexer().keys(collection, row);
+                List<DocumentKeys> keys = units.indexer().keys(collection, row);
                 changes.update(
-                        collection, had.get().id(), before, row, parts.indexer().keys(collection, before), keys, true);
+                        collection, had.get().id(), before, row, units.indexer().keys(collection, before), keys, true);
             } else {
                 insert(collection, row);
             }

@@ -10,15 +10,15 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.PendingCommit;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
-import io.ostraka.replication.Fate;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -50,14 +50,14 @@ public final class OrphanDeleter {
 
     private record Examined(int records, long bytes) {}
 
-    private final WriteParts parts;
+    private final WriteUnits units;
 
-    public OrphanDeleter(WriteParts parts) {
-        this.parts = parts;
+    public OrphanDeleter(WriteUnits units) {
+        this.units = units.fromMigrate();
     }
 
     public boolean canPurge() {
-        return DataFormat.ORPHAN_PURGE.isAllowedIn(parts.format().getAsInt());
+        return DataFormat.ORPHAN_PURGE.isAllowedIn(units.format());
     }
 
     /**
@@ -69,37 +69,26 @@ public final class OrphanDeleter {
      */
     public Deletion delete(
             CollectionEntry seen, KeyRange range, List<RecordId> ids, Optional<Purge> purge, Operation operation) {
-        LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
-        boolean proposed = false;
-        try {
-            if (parts.views()
-                    .catalog()
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collection(seen.namespace(), false, operation);
+            if (unit.catalog()
                     .find(seen.namespace())
                     .filter(now -> now.ident() == seen.ident())
                     .isEmpty()) {
                 return new Deletion(ids.size(), 0, () -> 0);
             }
-            BitSet locked = tryLock(locks, seen, ids);
-            ChangeList changes = parts.unseenWrites().changes();
+            BitSet locked = tryLock(unit.locks(), seen, ids);
+            ChangeList changes = unit.changes();
             changes.expect(ids.size() * ENCODED_BYTES);
-            Examined examined;
-            try (View view = parts.views().open()) {
-                examined = evaluate(
-                        view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, purge, changes);
-            }
-            if (changes.records() == 0) {
-                return new Deletion(examined.records(), 0, () -> 0);
-            }
-            proposed = true;
-            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
+            View view = unit.snapshot();
+            Examined examined = evaluate(
+                    view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, purge, changes);
+            int deleted = changes.documents();
+            PendingCommit commit = deleted == 0 ? PendingCommit.NOTHING : unit.commitAsync(operation);
             return new Deletion(examined.records(), examined.bytes(), () -> {
-                parts.proposer().await(locks, fate, changes, operation);
-                return changes.records();
+                commit.await(operation);
+                return deleted;
             });
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
@@ -132,7 +121,7 @@ public final class OrphanDeleter {
             RawDocument document =
                     locked.get(records) ? read(view, collection, id, purge).orElse(null) : null;
             if (document != null && isOrphan(collection, range, document)) {
-                changes.delete(collection, id, document, parts.indexer().keys(collection, document), false);
+                changes.delete(collection, id, document, units.indexer().keys(collection, document), false);
                 changes.encodeAhead();
                 bytes += document.size();
             } else if (contiguous) {

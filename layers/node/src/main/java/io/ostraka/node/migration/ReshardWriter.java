@@ -11,15 +11,16 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.TablePacker;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UnsortedSeries;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -70,12 +71,16 @@ public final class ReshardWriter {
         }
     }
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final CollectionWriter collections;
+    private final TablePacker tables;
     private final Stream stream;
     private long last = -1;
 
-    public ReshardWriter(WriteParts parts, Stream stream) {
-        this.parts = parts;
+    ReshardWriter(WriteUnits units, CollectionWriter collections, TablePacker tables, Stream stream) {
+        this.units = units;
+        this.collections = collections;
+        this.tables = tables;
         this.stream = stream;
     }
 
@@ -98,32 +103,23 @@ public final class ReshardWriter {
     }
 
     private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
-        stream.progress
-                .filter(name -> parts.views().catalog().find(name).isEmpty())
-                .ifPresent(name -> {
-                    var _ = new CollectionWriter(parts).createImplicitly(name, operation);
-                });
-        parts.proposer().checkDisk();
-        Term term = parts.terms().current();
-        LockSet locks = term.locks()
-                .begin()
-                .collections(List.of(stream.target), stream.progress.stream().toList(), operation);
-        boolean proposed = false;
-        try (View view = parts.views().open()) {
-            Batch batch = new Batch(view, term);
+        stream.progress.filter(name -> units.catalog().find(name).isEmpty()).ifPresent(name -> {
+            var _ = collections.createImplicitly(name, operation);
+        });
+        units.admission().checkDisk();
+        try (WriteUnit unit = units.begin()) {
+            unit.locks()
+                    .collections(
+                            List.of(stream.target), stream.progress.stream().toList(), operation);
+            Batch batch = new Batch(unit);
             try (KeyLookup _ = batch.equalIds) {
                 evaluation.accept(batch);
             }
             stream.progress.filter(_ -> !batch.partial).ifPresent(name -> batch.store(name, progress));
-            proposed = true;
-            parts.proposer().propose(locks, batch.changes, operation);
+            unit.commit(operation);
             // Streams commit concurrently. Of two that insert one _id, the later one sees both documents here.
             batch.shared.addAll(sharedAmong(batch.insertedIds));
             return new Written(batch.inserted, batch.updated, batch.deleted, batch.shared);
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
@@ -136,7 +132,8 @@ public final class ReshardWriter {
         if (ids.isEmpty()) {
             return ids;
         }
-        try (View view = parts.views().open()) {
+        try (LatestSnapshot snapshot = units.newSnapshot()) {
+            View view = snapshot.get();
             CollectionEntry target = view.catalog().get(stream.target);
             try (KeyLookup equal = view.lookup(target.idIndex())) {
                 return ids.stream()
@@ -148,7 +145,7 @@ public final class ReshardWriter {
 
     private KeyString idKey(CollectionEntry target, BsonValue value) {
         RawDocument named = new RawBuilder(64).put("_id", value).build();
-        return parts.indexer().keys(target.idIndex(), named).keys().iterator().next();
+        return units.indexer().keys(target.idIndex(), named).keys().iterator().next();
     }
 
     /** Allocates a RecordId for this donor. */
@@ -163,9 +160,10 @@ public final class ReshardWriter {
     /** The state of one batch. */
     private final class Batch {
         private final View view;
-        private final Term term;
+        private final WriteUnit unit;
+        private final PrimaryState primary;
         private final CollectionEntry target;
-        private final ChangeList changes = parts.unseenWrites().changes();
+        private final ChangeList changes;
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
         private final Map<RecordId, RawDocument> now = new HashMap<>();
         private final List<BsonValue> shared = new ArrayList<>();
@@ -177,10 +175,12 @@ public final class ReshardWriter {
         private int deleted;
         private boolean partial;
 
-        Batch(View view, Term term) {
-            this.term = term;
-            this.unsorted = term.unsortedSeries();
-            this.view = view;
+        Batch(WriteUnit unit) {
+            this.unit = unit;
+            primary = unit.primary();
+            changes = unit.changes();
+            this.unsorted = primary.unsortedSeries();
+            view = unit.snapshot();
             this.target = view.catalog().get(stream.target);
             equalIds = view.lookup(target.idIndex());
         }
@@ -212,19 +212,19 @@ public final class ReshardWriter {
                 WriteLimits.checkKeyBytes(changes.bytes());
                 unsorted.inspect(target, document);
                 RecordId id = next(view, target, document);
-                changes.copy(target, id, document, parts.indexer().keys(target, document));
+                changes.insertCopy(target, id, document, units.indexer().keys(target, document));
                 sorted &= previous.compareTo(id) < 0;
                 previous = id;
             }
             inserted += documents.size();
             if (sorted) {
-                TablePacker.pack(parts, target, changes);
+                tables.pack(target, changes);
             }
         }
 
         private void put(RawDocument document) {
             unsorted.inspect(target, document);
-            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            List<DocumentKeys> keys = units.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
             // After a donor's failover, the clone can meet a document again at the position of its updated shard key.
@@ -243,17 +243,18 @@ public final class ReshardWriter {
             } else {
                 RecordId record = had.getFirst();
                 RawDocument before = present(record);
-                List<DocumentKeys> keysBefore = parts.indexer().keys(target, before);
-                changes.copyOver(target, record, before, document, keysBefore, keys);
+                List<DocumentKeys> keysBefore = units.indexer().keys(target, before);
+                changes.replaceCopy(target, record, before, document, keysBefore, keys);
                 now.put(record, document);
                 updated++;
             }
         }
 
         private RecordId insert(RawDocument document, List<DocumentKeys> keys) {
-            RecordId id =
-                    stream.donorRanges.isPresent() ? term.nextRecord(target, document) : next(view, target, document);
-            changes.copy(target, id, document, keys);
+            RecordId id = stream.donorRanges.isPresent()
+                    ? primary.nextRecord(target, document)
+                    : next(view, target, document);
+            changes.insertCopy(target, id, document, keys);
             now.put(id, document);
             return id;
         }
@@ -268,7 +269,7 @@ public final class ReshardWriter {
 
         private void remove(RecordId record) {
             RawDocument before = present(record);
-            changes.uncopy(target, record, before, parts.indexer().keys(target, before));
+            changes.deleteCopy(target, record, before, units.indexer().keys(target, before));
         }
 
         /** Finds this donor's records with an {@code _id}; rarely more than one. */
@@ -293,14 +294,14 @@ public final class ReshardWriter {
 
         void store(Namespace name, RawDocument progress) {
             CollectionEntry collection = view.catalog().get(name);
-            List<DocumentKeys> keys = parts.indexer().keys(collection, progress);
+
             try (Rows rows = view.records(collection)) {
                 if (rows.first()) {
                     // The only document, which has the same _id.
-                    changes.bookAgain(
+                    changes.replaceInternal(
                             collection, RecordStore.recordId(rows.key()), RawDocument.of(rows.value()), progress);
                 } else {
-                    changes.book(collection, term.nextRecord(collection), progress, keys);
+                    unit.insertInternal(collection, progress);
                 }
             }
         }

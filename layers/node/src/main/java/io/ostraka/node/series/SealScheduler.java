@@ -2,12 +2,15 @@ package io.ostraka.node.series;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.Map;
@@ -48,14 +51,26 @@ public final class SealScheduler implements Runnable {
         }
     }
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final BackgroundScheduler background;
     private final BooleanSupplier enabled;
     private final Operation operation;
     private final Map<Integer, State> states = new TreeMap<>();
 
     /** Creates the task; {@code operation} is killed at step-down. */
-    public SealScheduler(WriteParts parts, BooleanSupplier enabled, Operation operation) {
-        this.parts = parts;
+    public SealScheduler(
+            WriteUnits units,
+            Views views,
+            PlacementGuard guard,
+            BackgroundScheduler background,
+            BooleanSupplier enabled,
+            Operation operation) {
+        this.units = units;
+        this.views = views;
+        this.guard = guard;
+        this.background = background;
         this.enabled = enabled;
         this.operation = operation;
     }
@@ -63,16 +78,16 @@ public final class SealScheduler implements Runnable {
     @Override
     public void run() {
         while (true) {
-            long seen = parts.views().progress().catalogChanges();
-            if (parts.views().catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
-                var _ = operation.await(parts.views().progress().catalogChangeAfter(seen));
+            long seen = views.progress().catalogChanges();
+            if (views.catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
+                var _ = operation.await(views.progress().catalogChangeAfter(seen));
                 continue;
             }
             poll();
-            long end = parts.clock().nanos() + POLL_INTERVAL.toNanos();
+            long end = background.clock().nanos() + POLL_INTERVAL.toNanos();
             for (long left = POLL_INTERVAL.toNanos();
                     left > 0;
-                    left = end - parts.clock().nanos()) {
+                    left = end - background.clock().nanos()) {
                 if (enabled.getAsBoolean() && states.values().stream().anyMatch(state -> state.pass != null)) {
                     states.values().forEach(this::step);
                 } else {
@@ -83,8 +98,8 @@ public final class SealScheduler implements Runnable {
     }
 
     private void poll() {
-        long now = parts.clock().nanos();
-        try (View view = parts.views().open()) {
+        long now = background.clock().nanos();
+        try (View view = views.open()) {
             states.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
             for (CollectionEntry series : view.catalog().all(CollectionTrait.TIME_SERIES)) {
                 State state = states.computeIfAbsent(series.ident(), _ -> new State(now));
@@ -94,7 +109,7 @@ public final class SealScheduler implements Runnable {
                 boolean changed = !contents.equals(state.sealed) || !series.isInSeriesOrder();
                 boolean due = now - state.earliestNanos >= (contents.equals(state.polled) ? 0 : MAX_DELAY.toNanos());
                 if (state.pass == null && worthwhile && changed && due) {
-                    state.pass = new SeriesSealer(parts, series, operation);
+                    state.pass = new SeriesSealer(units, guard, series, operation);
                     state.sealed = contents;
                 } else if (!changed && due) {
                     state.earliestNanos = now;
@@ -109,7 +124,7 @@ public final class SealScheduler implements Runnable {
         if (pass == null) {
             return;
         }
-        long began = parts.clock().nanos();
+        long began = background.clock().nanos();
         try {
             if (!pass.step()) {
                 state.pass = null;
@@ -127,6 +142,6 @@ public final class SealScheduler implements Runnable {
                     Objects.requireNonNull(state.polled).definition().namespace(),
                     e.getMessage());
         }
-        parts.background().pace(began, operation);
+        background.pace(began, operation);
     }
 }

@@ -7,13 +7,14 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.RecordOrder;
-import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
@@ -35,37 +36,28 @@ final class SeriesConverter {
     /** Writers queue behind a waiting step, so it gives way to a long transaction. */
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(100);
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final PlacementGuard guard;
 
-    SeriesConverter(WriteParts parts) {
-        this.parts = parts;
+    SeriesConverter(WriteUnits units, PlacementGuard guard) {
+        this.units = units;
+        this.guard = guard;
     }
 
     /** Commits one step. Returns false if the collection is gone, or if other work depends on its record IDs. */
     boolean step(CollectionEntry series, Operation operation) {
-        try (View view = parts.views().open()) {
-            if (convertible(view, series).isEmpty()) {
+        try (LatestSnapshot snapshot = units.newSnapshot()) {
+            if (convertible(snapshot.get(), series).isEmpty()) {
                 return false;
             }
         }
-        Term term = parts.terms().current();
-        LockSet locks = term.locks()
-                .begin()
-                .limitCollectionWait(LOCK_TIMEOUT.toNanos())
-                .collections(parts.guard().rangeTaskCollections(), List.of(series.namespace()), operation);
-        boolean proposed = false;
-        try {
-            ChangeList changes = parts.unseenWrites().changes();
-            try (View view = parts.views().open()) {
-                convertible(view, series).ifPresent(entry -> plan(term, view, entry, changes));
-            }
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
+        try (WriteUnit unit = units.fromMigrate().begin()) {
+            unit.locks()
+                    .limitCollectionWait(LOCK_TIMEOUT.toNanos())
+                    .collections(guard.rangeTaskCollections(), List.of(series.namespace()), operation);
+            convertible(unit.snapshot(), series).ifPresent(entry -> plan(unit, entry));
+            unit.commit(operation);
             return true;
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
@@ -75,7 +67,7 @@ final class SeriesConverter {
                         && !entry.isInSeriesOrder()
                         && NamespaceKind.of(entry.namespace()) != NamespaceKind.INTERNAL
                         && entry.indexes().stream().allMatch(index -> index.isReady() && index.hasCurrentKeys())
-                        && parts.guard().rangeTaskCollections().stream()
+                        && guard.rangeTaskCollections().stream()
                                 .flatMap(name -> view.find(name).stream())
                                 .noneMatch(tasks -> lists(view, tasks, entry)));
     }
@@ -93,14 +85,15 @@ final class SeriesConverter {
         }
     }
 
-    private void plan(Term term, View view, CollectionEntry series, ChangeList changes) {
+    private void plan(WriteUnit unit, CollectionEntry series) {
+        ChangeList changes = unit.changes();
         if (series.order().isEmpty()) {
             // This turns off the record cache, which cannot tell the two kinds of IDs apart.
             changes.seal(series, new Seal(new IndexStore(series.ident(), Family.RECORDS), List.of()));
             changes.catalog(order(series, RecordOrder.Kind.CONVERTING));
             return;
         }
-        try (Rows rows = view.records(series)) {
+        try (Rows rows = unit.snapshot().records(series)) {
             int moved = 0;
             for (boolean found = rows.first();
                     found && moved < STEP_DOCUMENTS && changes.bytes() < WriteLimits.PROPOSAL_BYTES;
@@ -110,9 +103,9 @@ final class SeriesConverter {
                     break;
                 }
                 RawDocument document = RawDocument.of(rows.value());
-                List<DocumentKeys> keys = parts.indexer().keys(series, document);
-                changes.uncopy(series, id, document, keys);
-                changes.copy(series, term.nextRecord(series, document), document, keys);
+                List<DocumentKeys> keys = unit.keys(series, document);
+                changes.deleteCopy(series, id, document, keys);
+                changes.insertCopy(series, unit.primary().nextRecord(series, document), document, keys);
             }
             if (moved == 0) {
                 changes.catalog(order(series, RecordOrder.Kind.SERIES));

@@ -2,16 +2,17 @@ package io.ostraka.node.series;
 
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
-import io.ostraka.node.view.PresentView;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Seal;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.NullMarked;
 /** One pass that converts a time series if necessary, and seals its records and indexes. Runs on the primary. Not thread-safe. */
 @NullMarked
 public final class SeriesSealer {
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final PlacementGuard guard;
     private final CollectionEntry series;
     private final Operation operation;
     private final Set<Integer> finished = new HashSet<>();
@@ -38,68 +40,57 @@ public final class SeriesSealer {
     private long skipped;
     private boolean thorough;
 
-    public SeriesSealer(WriteParts parts, CollectionEntry series, Operation operation) {
-        this.parts = parts;
+    public SeriesSealer(WriteUnits units, PlacementGuard guard, CollectionEntry series, Operation operation) {
+        this.units = units;
+        this.guard = guard;
         this.series = series;
         this.operation = operation;
     }
 
     /** Runs all remaining steps, and rewrites every block that has a change. */
-    public void runThoroughly() {
+    public void runThoroughly(BackgroundScheduler background) {
         thorough = true;
-        for (long began = parts.clock().nanos(); step(); began = parts.clock().nanos()) {
-            parts.background().pace(began, operation);
+        for (long began = background.clock().nanos();
+                step();
+                began = background.clock().nanos()) {
+            background.pace(began, operation);
         }
     }
 
     /** Commits at most one proposal. Returns false once the pass has ended, or if a conversion has to wait. */
     public boolean step() {
         operation.checkAlive();
-        Optional<CollectionEntry> current = current(parts.views().catalog());
-        if (current.isEmpty()
-                || !DataFormat.SEALED_SERIES.isAllowedIn(parts.format().getAsInt())) {
+        Optional<CollectionEntry> current = current(units.catalog());
+        if (current.isEmpty() || !DataFormat.SEALED_SERIES.isAllowedIn(units.format())) {
             return false;
         }
         if (!current.get().isInSeriesOrder()) {
-            return new SeriesConverter(parts).step(series, operation);
+            return new SeriesConverter(units, guard).step(series, operation);
         }
-        LockSet locks = parts.terms().current().locks().begin().collection(series.namespace(), false, operation);
-        boolean proposed = false;
-        try {
-            excludeOtherSeals(series, locks, operation);
-            ChangeList changes = parts.changes();
-            try (View view = parts.views().open()) {
-                Optional<IndexStore> store = current(view.catalog()).flatMap(this::nextStore);
-                if (store.isEmpty()) {
-                    return false;
-                }
-                plan(view, store.get()).ifPresent(seal -> changes.seal(series, seal));
+        try (WriteUnit unit = units.begin()) {
+            unit.locks().collection(series.namespace(), false, operation);
+            excludeOtherSeals(series, unit.locks(), operation);
+            View view = unit.snapshot();
+            Optional<IndexStore> store = current(view.catalog()).flatMap(this::nextStore);
+            if (store.isEmpty()) {
+                return false;
             }
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
+            plan(view, store.get()).ifPresent(seal -> unit.changes().seal(series, seal));
+            unit.commit(operation);
             return true;
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
-    /** Adds the removal of the blocks that a proposal's deletions leave empty. The proposal must hold no key locks. */
+    /** Adds the removal of the blocks that a unit's deletions leave empty. The unit must hold no key locks. */
     public static void dropEmptiedBlocks(
-            CollectionEntry series,
-            NavigableSet<RecordId> deleted,
-            ChangeList changes,
-            PresentView present,
-            LockSet locks,
-            Operation operation) {
+            WriteUnit unit, CollectionEntry series, NavigableSet<RecordId> deleted, Operation operation) {
         Supplier<Optional<Seal>> plan =
-                () -> Optional.of(Seal.dropping(present.get().store(), series.ident(), deleted))
+                () -> Optional.of(Seal.dropping(unit.snapshot().store(), series.ident(), deleted))
                         .filter(seal -> !seal.segments().isEmpty());
         // Only a plan made under the lock is valid, but most deletions need not wait for it.
         if (plan.get().isPresent()) {
-            excludeOtherSeals(series, locks, operation);
-            plan.get().ifPresent(seal -> changes.seal(series, seal));
+            excludeOtherSeals(series, unit.locks(), operation);
+            plan.get().ifPresent(seal -> unit.changes().seal(series, seal));
         }
     }
 

@@ -4,19 +4,19 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.RecordId;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionCache.Stored;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.StatementResults;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,15 +35,16 @@ public final class HeldSession implements AutoCloseable {
     /** The session of a non-retryable write, which records nothing. */
     @SuppressWarnings("NullAway") // Its fields are read only if isRetryable().
     public static final HeldSession NONE = new HeldSession(
-            null, null, null, null, null, Optional.empty(), SessionRecord.fresh(RawDocument.EMPTY, 0), null);
+            null, null, null, null, null, null, Optional.empty(), SessionRecord.fresh(RawDocument.EMPTY, 0), null);
 
     /** Twice what a full batch can fill. Only a client that reuses a txnNumber for further statement IDs reaches it. */
     private static final int MAX_PARTS = 200_000;
 
-    private final WriteParts parts;
-    private final Term term;
+    private final Views views;
+    private final Clock clock;
+    private final PrimaryState primary;
     private final LockSet lock;
-    private final PresentView present;
+    private final LatestSnapshot present;
     private final CollectionEntry collection;
     /** Counts this command and each of its unresolved proposals. */
     private final AtomicInteger holders = new AtomicInteger(1);
@@ -71,16 +72,18 @@ public final class HeldSession implements AutoCloseable {
      * @param record the record of the command's txnNumber
      */
     HeldSession(
-            WriteParts parts,
-            Term term,
+            Views views,
+            Clock clock,
+            PrimaryState primary,
             LockSet lock,
-            PresentView present,
+            LatestSnapshot present,
             CollectionEntry collection,
             Optional<Stored> stored,
             SessionRecord record,
             OverflowResults overflow) {
-        this.parts = parts;
-        this.term = term;
+        this.views = views;
+        this.clock = clock;
+        this.primary = primary;
         this.lock = lock;
         this.present = present;
         this.collection = collection;
@@ -101,8 +104,8 @@ public final class HeldSession implements AutoCloseable {
     }
 
     /** Returns the snapshot for the write, reusing the record's while it is current. */
-    public PresentView present(Views views) {
-        return isRetryable() ? present : new PresentView(views);
+    public LatestSnapshot snapshot(WriteUnits units) {
+        return isRetryable() ? present : units.newSnapshot();
     }
 
     /**
@@ -148,13 +151,13 @@ public final class HeldSession implements AutoCloseable {
         fresh.clear();
     }
 
-    /**
-     * Adds the record to an otherwise complete proposal, and holds the session until its outcome is known.
-     *
-     * @param touched the changed collection
-     * @param locks the proposal's locks
-     */
-    public void addTo(ChangeList changes, UUID touched, LockSet locks) {
+    /** Adds the session record to an otherwise complete unit that changes a collection, and holds the session until its outcome is known. */
+    public void addTo(WriteUnit unit, UUID touched) {
+        addTo(unit, touched, unit.locks());
+    }
+
+    /** Adds the session record to a unit whose changes commit under another writer's locks. */
+    public void addTo(WriteUnit unit, UUID touched, LockSet locks) {
         if (fresh.isEmpty()) {
             return;
         }
@@ -173,18 +176,18 @@ public final class HeldSession implements AutoCloseable {
         Map<Integer, RawDocument> answers = new LinkedHashMap<>(idle);
         answers.putAll(fresh);
         lastRecorded = Math.max(lastRecorded, Collections.max(answers.keySet()));
-        record = record.with(answers, Optional.of(touched), parts.clock().wallMillis());
+        record = record.with(answers, Optional.of(touched), clock.wallMillis());
         int firstChange = Collections.min(fresh.keySet());
         fresh.clear();
         idle.clear();
         List<SessionRecord.Run> moved = record.isFull() ? record.runs() : List.of();
         if (!moved.isEmpty()) {
             indexed.addAll(moved);
-            record = ResultParts.append(parts, term, record, changes);
+            record = ResultParts.append(unit, record);
         }
-        stored = Optional.of(put(parts, term, collection, stored, record, changes));
+        stored = Optional.of(put(views, unit, collection, stored, record));
         unsettled++;
-        changes.whenRefused(() -> {
+        unit.changes().completion().onRefused(() -> {
             record = before;
             stored = storedBefore;
             // An unordered batch continues, and must not take the rejected statements for completed ones.
@@ -193,37 +196,31 @@ public final class HeldSession implements AutoCloseable {
             idle.putAll(answers);
             unsettled--;
         });
-        changes.whenApplied(() -> unsettled--);
+        unit.changes().completion().onApplied(() -> unsettled--);
         holders.incrementAndGet();
         locks.whenClosed(this::release);
     }
 
     /** Replaces a session's stored record and removes the overflow results of older txnNumbers. */
     static Stored put(
-            WriteParts parts,
-            Term term,
-            CollectionEntry collection,
-            Optional<Stored> stored,
-            SessionRecord record,
-            ChangeList changes) {
+            Views views, WriteUnit unit, CollectionEntry collection, Optional<Stored> stored, SessionRecord record) {
         RawDocument raw = record.toRaw();
         if (stored.isEmpty()) {
-            RecordId id = term.nextRecord(collection);
-            changes.book(collection, id, raw, parts.indexer().keys(collection, raw));
-            return new Stored(id, raw, record);
+            return new Stored(unit.insertInternal(collection, raw), raw, record);
         }
         SessionRecord had = stored.get().record();
         if (had.parts() > 0 && (had.number() != record.number() || record.parts() == 0)) {
-            ResultParts.drop(parts, term, had, changes);
+            ResultParts.drop(views, unit, had);
         }
-        changes.bookAgain(collection, stored.get().id(), stored.get().raw(), raw);
+        unit.changes()
+                .replaceInternal(collection, stored.get().id(), stored.get().raw(), raw);
         return new Stored(stored.get().id(), raw, record);
     }
 
     private void release() {
         if (holders.decrementAndGet() == 0) {
             if (unsettled == 0) {
-                stored.ifPresent(known -> term.sessions().putBack(record.lsid(), known));
+                stored.ifPresent(known -> primary.sessions().putBack(record.lsid(), known));
             }
             lock.close();
         }

@@ -6,12 +6,11 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.SessionRecord.Run;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -38,8 +37,8 @@ public final class ResultParts {
     }
 
     /** Moves a record's results into new parts, and returns the emptied record. */
-    static SessionRecord append(WriteParts parts, Term term, SessionRecord record, ChangeList changes) {
-        CollectionEntry target = parts.views().catalog().get(ReservedCollections.TRANSACTION_PARTS);
+    static SessionRecord append(WriteUnit unit, SessionRecord record) {
+        CollectionEntry target = unit.catalog().get(ReservedCollections.TRANSACTION_PARTS);
         List<Run> runs = record.runs();
         int count = record.parts();
         int end = 0;
@@ -52,22 +51,18 @@ public final class ResultParts {
             RawDocument part = SessionRecord.putRuns(
                             new RawBuilder(bytes + 256).put("_id", id(record, count++)), runs.subList(start, end))
                     .build();
-            changes.book(target, term.nextRecord(target), part, parts.indexer().keys(target, part));
+            unit.insertInternal(target, part);
         }
         return record.withResults(count, List.of());
     }
 
-    static void drop(WriteParts parts, Term term, SessionRecord record, ChangeList changes) {
-        term.partIndexes().remove(record);
-        try (View view = parts.views().open()) {
+    static void drop(Views views, WriteUnit unit, SessionRecord record) {
+        unit.primary().partIndexes().remove(record);
+        try (View view = views.open()) {
             CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
             for (int part = 0; part < record.parts(); part++) {
                 find(view, record, part)
-                        .ifPresent(found -> changes.unbook(
-                                collection,
-                                found.id(),
-                                found.document(),
-                                parts.indexer().keys(collection, found.document())));
+                        .ifPresent(found -> unit.deleteInternal(collection, found.id(), found.document()));
             }
         }
     }

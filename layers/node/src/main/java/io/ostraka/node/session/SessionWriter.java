@@ -13,19 +13,21 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionCache;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.StatementResults;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -42,10 +44,24 @@ public final class SessionWriter {
     /** A merge rewrites stored records, which can be far larger than the records that it receives. */
     private static final long MERGE_BATCH_BYTES = 4 << 20;
 
-    private final WriteParts parts;
+    /** Lets a retryable write abort the older transaction of its session, or fail if it reuses its txnNumber. */
+    @FunctionalInterface
+    public interface Listener {
+        void started(RawDocument lsid, long txnNumber);
+    }
 
-    public SessionWriter(WriteParts parts) {
-        this.parts = parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final CollectionWriter collections;
+    private final Clock clock;
+    private final Listener listener;
+
+    public SessionWriter(WriteUnits units, Views views, CollectionWriter collections, Clock clock, Listener listener) {
+        this.units = units;
+        this.views = views;
+        this.collections = collections;
+        this.clock = clock;
+        this.listener = listener;
     }
 
     /**
@@ -89,7 +105,7 @@ public final class SessionWriter {
     public boolean hasRun(RawDocument lsid, long number, int statement, Operation operation) {
         RouterTimestamp.ATTEMPT
                 .of(operation)
-                .ifPresent(attempt -> parts.terms().current().attempts().announce(lsid.compact(), attempt));
+                .ifPresent(attempt -> units.primary().attempts().announce(lsid.compact(), attempt));
         try (HeldSession session = hold(lsid.compact(), number, operation)) {
             return session.first(statement).isPresent();
         }
@@ -97,26 +113,26 @@ public final class SessionWriter {
 
     private HeldSession hold(RawDocument lsid, long number, Operation operation) {
         prepare(operation);
-        Term term = parts.terms().current();
-        return load(term, term.prepared().session(lsid, number, operation), lsid, number, operation);
+        PrimaryState primary = units.primary();
+        return load(primary, primary.prepared().session(lsid, number, operation), lsid, number, operation);
     }
 
-    /** Locks a retryable write's session for an internal transaction, without waiting. The lock joins {@code locks}. */
-    public HeldSession holdInTransaction(Term term, LockSet locks, TransactionId write, Operation operation) {
-        if (!locks.trySession(write.lsid())) {
+    /** Locks a retryable write's session for an internal transaction, without waiting. The lock joins those of its unit. */
+    public HeldSession holdInTransaction(WriteUnit unit, TransactionId write, Operation operation) {
+        if (!unit.locks().trySession(write.lsid())) {
             throw ErrorCode.WRITE_CONFLICT.because("Another attempt of this retryable write is running");
         }
-        return load(term, term.locks().begin(), write.lsid(), write.number(), operation);
+        return load(unit.primary(), unit.primary().locks().begin(), write.lsid(), write.number(), operation);
     }
 
-    private HeldSession load(Term term, LockSet lock, RawDocument lsid, long number, Operation operation) {
-        PresentView present = new PresentView(parts.views());
+    private HeldSession load(PrimaryState primary, LockSet lock, RawDocument lsid, long number, Operation operation) {
+        LatestSnapshot present = new LatestSnapshot(views);
         boolean held = false;
         try {
-            CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
-            Optional<SessionCache.Stored> cached = term.sessions().take(lsid);
+            CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+            Optional<SessionCache.Stored> cached = primary.sessions().take(lsid);
             if (cached.isPresent() && CheckedMode.samples(number)) {
-                checkCached(term, cached.get(), stored(collection, lsid));
+                checkCached(primary, cached.get(), stored(collection, lsid));
             }
             Optional<SessionCache.Stored> stored = cached.or(() -> stored(present.get(), collection, lsid));
             SessionRecord record = stored.map(SessionCache.Stored::record)
@@ -134,10 +150,10 @@ public final class SessionWriter {
             }
             RouterTimestamp.ATTEMPT
                     .of(operation)
-                    .ifPresent(attempt -> term.attempts().check(lsid, attempt));
-            parts.retryableWrites().started(lsid, number);
-            HeldSession session =
-                    new HeldSession(parts, term, lock, present, collection, stored, record, overflow(term, record));
+                    .ifPresent(attempt -> primary.attempts().check(lsid, attempt));
+            listener.started(lsid, number);
+            HeldSession session = new HeldSession(
+                    views, clock, primary, lock, present, collection, stored, record, overflow(primary, record));
             held = true;
             return session;
         } finally {
@@ -148,29 +164,28 @@ public final class SessionWriter {
         }
     }
 
-    private OverflowResults overflow(Term term, SessionRecord record) {
-        return new OverflowResults(parts.views(), term.partIndexes(), record);
+    private OverflowResults overflow(PrimaryState primary, SessionRecord record) {
+        return new OverflowResults(views, primary.partIndexes(), record);
     }
 
     /**
      * Adds the commit record to a transaction's changes, unless a migration has brought a higher txnNumber.
      *
-     * @param collections the changed collections
+     * @param changed the changed collections
      */
-    public void commit(Term term, RawDocument lsid, long number, Set<UUID> collections, ChangeList changes) {
-        CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
-        forgetCached(term, lsid);
+    public void commit(WriteUnit unit, RawDocument lsid, long number, Set<UUID> changed) {
+        CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+        forgetCached(unit.primary(), lsid);
         Optional<SessionCache.Stored> stored = stored(collection, lsid);
         if (stored.isEmpty() || stored.get().record().number() <= number) {
-            SessionRecord record =
-                    new SessionRecord(lsid, number, parts.clock().wallMillis(), collections, 0, List.of(), true);
-            var ignored = HeldSession.put(parts, term, collection, stored, record, changes);
+            SessionRecord record = new SessionRecord(lsid, number, clock.wallMillis(), changed, 0, List.of(), true);
+            var _ = HeldSession.put(views, unit, collection, stored, record);
         }
     }
 
     /** Returns a session's current record. */
     public Optional<SessionRecord> find(RawDocument lsid) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return find(view, lsid);
         }
     }
@@ -178,28 +193,29 @@ public final class SessionWriter {
     /** Creates the session collections if needed. Must be called before taking locks. */
     public void prepare(Operation operation) {
         for (Namespace namespace : List.of(TRANSACTIONS, TRANSACTION_PARTS)) {
-            if (parts.views().catalog().find(namespace).isEmpty()) {
+            if (views.catalog().find(namespace).isEmpty()) {
                 // The client's shard version does not apply to these collections.
                 Operation own = Operation.ofProcess("sessions", namespace.database(), operation.deadline());
-                new CollectionWriter(parts).createImplicitly(namespace, own);
+                collections.createImplicitly(namespace, own);
             }
         }
     }
 
     /** After a stepdown, the next primary may have changed the record. */
-    private static void checkCached(Term term, SessionCache.Stored cached, Optional<SessionCache.Stored> stored) {
+    private static void checkCached(
+            PrimaryState primary, SessionCache.Stored cached, Optional<SessionCache.Stored> stored) {
         boolean equal = stored.filter(
                         found -> found.id().equals(cached.id()) && found.raw().equals(cached.raw()))
                 .isPresent();
         CheckedMode.that(
-                equal || term.leadership().isOver(),
+                equal || primary.leadership().isOver(),
                 "the session cache has %s, but the store has %s",
                 cached.raw(),
                 stored.map(SessionCache.Stored::raw));
     }
 
     private Optional<SessionCache.Stored> stored(CollectionEntry collection, RawDocument lsid) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return stored(view, collection, lsid);
         }
     }
@@ -233,7 +249,7 @@ public final class SessionWriter {
 
     /** Needs no lock, because a stored txnNumber never decreases. Otherwise a merge would wait for each busy session in turn. */
     private boolean isSuperseded(SessionRecord record) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return find(view, record.lsid())
                     .filter(stored -> stored.number() > record.number())
                     .isPresent();
@@ -242,10 +258,9 @@ public final class SessionWriter {
 
     /** Waits only for the first session: a transaction can hold one session while it needs another. Returns those skipped. */
     private List<SessionRecord> mergeUnlessBusy(List<SessionRecord> records, Operation operation) {
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin();
-        boolean proposed = false;
-        try {
+        try (WriteUnit unit = units.begin()) {
+            PrimaryState primary = unit.primary();
+            LockSet locks = unit.locks();
             locks.session(records.getFirst().lsid(), operation);
             List<SessionRecord> locked = new ArrayList<>(List.of(records.getFirst()));
             List<SessionRecord> skipped = new ArrayList<>();
@@ -253,59 +268,54 @@ public final class SessionWriter {
             records.subList(1, records.size())
                     .forEach(record -> (seen.add(record.lsid()) && locks.trySession(record.lsid()) ? locked : skipped)
                             .add(record));
-            CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
-            ChangeList changes = parts.changes();
+            CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+
             for (SessionRecord record : locked) {
-                if (changes.bytes() >= MERGE_BATCH_BYTES) {
+                if (unit.changes().bytes() >= MERGE_BATCH_BYTES) {
                     skipped.add(record);
                     continue;
                 }
-                forgetCached(term, record.lsid());
+                forgetCached(primary, record.lsid());
                 Optional<SessionCache.Stored> stored = stored(collection, record.lsid());
                 Optional<SessionRecord> own = stored.map(SessionCache.Stored::record);
                 SessionRecord next = united(
-                        term,
+                        primary,
                         own.filter(mine -> mine.number() >= record.number()).orElseGet(record::withoutResults),
                         record);
                 if (!own.equals(Optional.of(next))) {
                     if (next.isFull()) {
-                        next = ResultParts.append(parts, term, next, changes);
+                        next = ResultParts.append(unit, next);
                     }
-                    var ignored = HeldSession.put(parts, term, collection, stored, next, changes);
+                    var _ = HeldSession.put(views, unit, collection, stored, next);
                 }
             }
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
+            unit.commit(operation);
             return skipped;
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 
-    private SessionRecord united(Term term, SessionRecord mine, SessionRecord other) {
+    private SessionRecord united(PrimaryState primary, SessionRecord mine, SessionRecord other) {
         if (mine.number() > other.number()) {
             return mine;
         }
         StatementResults results = new StatementResults();
         results.addAll(mine.runs());
-        results.addAll(overflow(term, mine).missing(other.runs()));
-        Set<UUID> collections = new LinkedHashSet<>(mine.collections());
-        collections.addAll(other.collections());
+        results.addAll(overflow(primary, mine).missing(other.runs()));
+        Set<UUID> changed = new LinkedHashSet<>(mine.collections());
+        changed.addAll(other.collections());
         return new SessionRecord(
                 mine.lsid(),
                 mine.number(),
                 Math.max(mine.wallMillis(), other.wallMillis()),
-                collections,
+                changed,
                 mine.parts(),
                 results.toRuns(),
                 mine.committed() || other.committed());
     }
 
     /** Invalidates a cached record before it is written directly. The caller holds the session lock. */
-    private static void forgetCached(Term term, RawDocument lsid) {
-        var _ = term.sessions().take(lsid);
+    private static void forgetCached(PrimaryState primary, RawDocument lsid) {
+        var _ = primary.sessions().take(lsid);
     }
 
     /** Reads a session's record from a snapshot. */
@@ -323,41 +333,33 @@ public final class SessionWriter {
      * @return the number deleted
      */
     public int forget(List<RawDocument> lsids, long before, Operation operation) {
-        Optional<CollectionEntry> collection = parts.views().catalog().find(TRANSACTIONS);
+        Optional<CollectionEntry> collection = views.catalog().find(TRANSACTIONS);
         if (collection.isEmpty()) {
             return 0;
         }
-        Term term = parts.terms().current();
-        LockSet locks = term.locks().begin();
-        boolean proposed = false;
-        try {
-            ChangeList changes = parts.changes();
+        try (WriteUnit unit = units.begin()) {
+            PrimaryState primary = unit.primary();
+            LockSet locks = unit.locks();
+
             int forgotten = 0;
             for (RawDocument lsid : lsids) {
                 Optional<SessionCache.Stored> stored =
                         locks.trySession(lsid) ? stored(collection.get(), lsid) : Optional.empty();
                 if (stored.isPresent()) {
-                    forgetCached(term, lsid);
+                    forgetCached(primary, lsid);
                     SessionRecord record = stored.get().record();
                     if (record.wallMillis() < before) {
-                        ResultParts.drop(parts, term, record, changes);
-                        RawDocument raw = stored.get().raw();
-                        changes.unbook(
+                        ResultParts.drop(views, unit, record);
+                        unit.deleteInternal(
                                 collection.get(),
                                 stored.get().id(),
-                                raw,
-                                parts.indexer().keys(collection.get(), raw));
+                                stored.get().raw());
                         forgotten++;
                     }
                 }
             }
-            proposed = true;
-            parts.proposer().propose(locks, changes, operation);
+            unit.commit(operation);
             return forgotten;
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
         }
     }
 }

@@ -48,7 +48,7 @@ public record StatementRecorder(
     /** Attributes the following changes to the statement at a position. */
     public void under(int place, ChangeList changes) {
         if (session.isRetryable()) {
-            changes.under(session.statement(numbers.applyAsInt(place)));
+            changes.setStatement(session.statement(numbers.applyAsInt(place)));
         }
     }
 

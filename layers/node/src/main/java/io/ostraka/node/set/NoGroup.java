@@ -2,8 +2,8 @@ package io.ostraka.node.set;
 
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ReplicaGroup;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +17,9 @@ final class NoGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) {
-        return CompletableFuture.completedFuture(new Fate.Refused(NOT_WRITABLE_PRIMARY.because("not primary")));
+    public CompletableFuture<ProposalOutcome> propose(Leadership leadership, List<byte[]> proposals) {
+        return CompletableFuture.completedFuture(
+                new ProposalOutcome.Refused(NOT_WRITABLE_PRIMARY.because("not primary")));
     }
 
     @Override

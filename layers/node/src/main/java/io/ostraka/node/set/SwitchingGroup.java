@@ -1,7 +1,7 @@
 package io.ostraka.node.set;
 
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ReplicaGroup;
 import java.util.List;
 import java.util.Optional;
@@ -38,12 +38,13 @@ public final class SwitchingGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership leadership, List<byte[]> proposals) {
         return propose(leadership, proposals, 0);
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
+    public CompletableFuture<ProposalOutcome> propose(
+            Leadership leadership, List<byte[]> proposals, long appliedBytes) {
         return current.propose(leadership, proposals, appliedBytes);
     }
 

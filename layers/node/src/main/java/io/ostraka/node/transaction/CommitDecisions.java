@@ -8,12 +8,11 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.prepared.PreparedRows;
-import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.Term;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.time.Duration;
@@ -44,16 +43,19 @@ public final class CommitDecisions {
     /** A transaction's final outcome, and its decision if that is still stored. */
     public record Outcome(boolean committed, Optional<Decision> undelivered) {}
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
     private final Transactions transactions;
     private final TransactionEnds ends;
     private final PreparedWriter writer;
 
-    CommitDecisions(WriteParts parts, Transactions transactions, TransactionEnds ends) {
-        this.parts = parts;
+    CommitDecisions(
+            WriteUnits units, Views views, Transactions transactions, TransactionEnds ends, PreparedWriter writer) {
+        this.units = units;
+        this.views = views;
         this.transactions = transactions;
         this.ends = ends;
-        writer = new PreparedWriter(parts);
+        this.writer = writer;
     }
 
     /** Returns whether a transaction is open. If so, it no longer expires, and the caller must commit or abort it. */
@@ -82,7 +84,7 @@ public final class CommitDecisions {
             TransactionId id, List<ShardId> participants, BsonTimestamp lastPrepare, Operation operation) {
         writer.createCollections(operation);
         RecordId record;
-        try (LockedSession session = new LockedSession(parts, id, operation)) {
+        try (LockedSession session = new LockedSession(units, id, operation)) {
             Transaction transaction = transactions.findOpen(id).orElseThrow(id::notFound);
             RawBuilder decision = new RawBuilder()
                     .put("_id", id.toRaw())
@@ -91,12 +93,12 @@ public final class CommitDecisions {
                             new BsonArray(participants.stream()
                                     .map(shard -> new BsonString(shard.name()))
                                     .toList()));
-            record = writer.insertStamped(
-                    session.term(), PreparedRows.COORDINATORS, decision, "commitTimestamp", transaction.changes());
-            parts.proposer().atLeast(lastPrepare);
+            record = PreparedWriter.insertStamped(
+                    transaction.unit(), PreparedRows.COORDINATORS, decision, "commitTimestamp");
+            session.unit().commitNotBefore(lastPrepare);
             ends.commitChanges(session, transaction);
         }
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return read(view, record)
                     .map(stored -> Decision.parse(record, stored))
                     .filter(decision -> decision.id().equals(id))
@@ -106,15 +108,15 @@ public final class CommitDecisions {
 
     /** Returns a transaction's outcome, after making sure that it can no longer change. */
     public Outcome abortUnlessCommitted(TransactionId id, Operation operation) {
-        try (LockedSession session = new LockedSession(parts, id, operation);
-                View view = parts.views().open()) {
+        try (LockedSession session = new LockedSession(units, id, operation);
+                View view = views.open()) {
             if (session.prepared().isPresent()) {
                 throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
                         "Another shard coordinates this transaction. Use its latest recoveryToken.");
             }
             Optional<Decision> decision = PreparedRows.find(view, PreparedRows.COORDINATORS, id.toRaw())
                     .map(found -> Decision.parse(found.id(), found.document()));
-            if (decision.isPresent() || transactions.isCommitted(new SessionWriter(parts), id)) {
+            if (decision.isPresent() || transactions.isCommitted(id)) {
                 return new Outcome(true, decision);
             }
             transactions.findOpen(id).ifPresent(transaction -> transactions.end(transaction, false));
@@ -125,7 +127,7 @@ public final class CommitDecisions {
 
     public List<Decision> all() {
         List<Decision> all = new ArrayList<>();
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             view.find(PreparedRows.COORDINATORS).ifPresent(collection -> {
                 try (Rows rows = view.records(collection)) {
                     for (boolean valid = rows.first(); valid; valid = rows.next()) {
@@ -140,18 +142,17 @@ public final class CommitDecisions {
     /** Deletes decisions that all participants have applied. One caller at a time, with an operation that ends with its term. */
     public void delete(List<Decision> decisions, Operation operation) {
         for (int from = 0; from < decisions.size(); from += WriteLimits.PROPOSAL_DOCUMENTS) {
-            Term term = parts.terms().current();
-            operation.checkAlive();
-            ChangeList changes = parts.changes();
-            try (View view = parts.views().open()) {
+            try (WriteUnit unit = units.begin()) {
+                operation.checkAlive();
+                View view = unit.snapshot();
                 for (Decision decision :
                         decisions.subList(from, Math.min(decisions.size(), from + WriteLimits.PROPOSAL_DOCUMENTS))) {
                     read(view, decision.record())
                             .ifPresent(stored ->
-                                    writer.delete(PreparedRows.COORDINATORS, decision.record(), stored, changes));
+                                    PreparedWriter.delete(unit, PreparedRows.COORDINATORS, decision.record(), stored));
                 }
+                unit.commit(operation);
             }
-            parts.proposer().propose(term.locks().begin(), changes, operation);
         }
     }
 

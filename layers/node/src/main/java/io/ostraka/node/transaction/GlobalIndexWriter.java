@@ -15,13 +15,15 @@ import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.GlobalIndexChanges;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.Indexer;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -43,16 +45,21 @@ public final class GlobalIndexWriter {
     private static final int SCAN_BYTES = 4 << 20;
     private static final Edit LOCK = Optional::of;
 
-    private final WriteParts parts;
+    private final Views views;
+    private final Indexer indexer;
+    private final PlacementGuard guard;
     private final Transaction transaction;
     private final Operation operation;
     private final TransactionWriter writer;
 
-    public GlobalIndexWriter(WriteParts parts, Transaction transaction, Operation operation) {
-        this.parts = parts;
-        this.transaction = transaction;
+    public GlobalIndexWriter(
+            Views views, Indexer indexer, PlacementGuard guard, TransactionWriter writer, Operation operation) {
+        this.views = views;
+        this.indexer = indexer;
+        this.guard = guard;
+        transaction = writer.transaction();
         this.operation = operation;
-        writer = new TransactionWriter(parts, transaction, operation);
+        this.writer = writer;
     }
 
     /** Returns the positions of the writes whose key belongs to another document. */
@@ -109,7 +116,7 @@ public final class GlobalIndexWriter {
                         new BsonDocument("msg", new BsonString("global index build")));
         long after = request.position().after();
         long last;
-        try (View now = parts.views().open()) {
+        try (View now = views.open()) {
             last = Math.min(request.position().last(), now.highestNumber(collection));
         }
         try (Rows records = transaction.view().records(collection)) {
@@ -133,7 +140,7 @@ public final class GlobalIndexWriter {
                         break;
                     }
                     List<DocumentKeys> keys = locals.stream()
-                            .map(local -> parts.indexer().keys(local, document))
+                            .map(local -> indexer.keys(local, document))
                             .toList();
                     transaction
                             .entryChanges()
@@ -175,7 +182,7 @@ public final class GlobalIndexWriter {
     }
 
     private CollectionEntry open(Namespace namespace, Predicate<RawDocument> reads) {
-        parts.guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         if (writer.found(namespace, new ReadScope(namespace::equals, reads)).isEmpty()) {
             throw ErrorCode.STALE_CONFIG.because("%s does not exist on this shard", namespace);
         }

@@ -4,13 +4,9 @@ import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedLocks;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
-import io.ostraka.replication.Fate;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -18,20 +14,18 @@ import org.jspecify.annotations.NullMarked;
 /** A transaction's session lock while the transaction ends. A proposal keeps it until its outcome is known. */
 @NullMarked
 final class LockedSession implements AutoCloseable {
-    private final Proposer proposer;
+    private final WriteUnits units;
     private final TransactionId id;
     private final Operation operation;
-    private final Term term;
-    private final LockSet lock;
-    private boolean proposed;
+    private final WriteUnit unit;
 
-    LockedSession(WriteParts parts, TransactionId id, Operation operation) {
+    LockedSession(WriteUnits units, TransactionId id, Operation operation) {
         this.id = id;
         this.operation = operation;
-        proposer = parts.proposer();
-        term = parts.terms().current();
+        this.units = units;
+        unit = units.begin();
         try {
-            lock = term.locks().begin().session(id.lsid(), operation);
+            unit.locks().session(id.lsid(), operation);
         } catch (CommandException error) {
             // The holder may be committing this transaction, and LockTimeout would make a driver run it again.
             throw error.code() == ErrorCode.LOCK_TIMEOUT
@@ -41,29 +35,27 @@ final class LockedSession implements AutoCloseable {
         }
     }
 
-    Term term() {
-        return term;
+    /** The unit that holds the session lock. */
+    WriteUnit unit() {
+        return unit;
     }
 
     Optional<PreparedLocks.Held> prepared() {
-        return term.prepared().find(id.lsid(), id.number());
+        return unit.primary().prepared().find(id.lsid(), id.number());
     }
 
     /** Required before concluding anything from a missing record: a deposed primary lacks its successor's writes. */
     void confirmLeadership() {
-        proposer.confirmLeadership(term.locks(), operation);
+        units.confirmLeadership(unit.primary(), operation);
     }
 
-    /** Proposes changes and waits. {@code onOutcome} learns under the lock whether they were applied. */
-    void propose(ChangeList changes, Consumer<Boolean> onOutcome) {
-        proposed = true;
-        proposer.propose(lock, changes, operation, fate -> onOutcome.accept(fate instanceof Fate.Applied));
+    /** Commits the changes of this unit or of the transaction's. {@code onOutcome} learns under the lock whether they were applied. */
+    void commit(WriteUnit source, Consumer<Boolean> onOutcome) {
+        unit.commitChangesOf(source, onOutcome, operation);
     }
 
     @Override
     public void close() {
-        if (!proposed) {
-            lock.close();
-        }
+        unit.close();
     }
 }

@@ -10,6 +10,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -22,13 +23,10 @@ import io.ostraka.node.prepared.PreparedRecord;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentOwnership;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteLimits;
-import io.ostraka.node.write.WriteParts;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
+import io.ostraka.node.write.WriteUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,72 +40,71 @@ import org.jspecify.annotations.NullMarked;
 
 /** Builds a participant's writes in two-phase commit. The caller holds the transaction's session. */
 @NullMarked
-public final class PreparedWriter {
-    private final WriteParts parts;
-    /** Lets the next batch of expired outcomes skip the tombstones of the previous ones. */
-    private Optional<byte[]> resumeKey = Optional.empty();
+final class PreparedWriter {
+    private final Views views;
+    private final Clock clock;
+    private final SessionWriter sessions;
+    private final CollectionWriter collections;
 
-    public PreparedWriter(WriteParts parts) {
-        this.parts = parts;
+    PreparedWriter(Views views, Clock clock, SessionWriter sessions, CollectionWriter collections) {
+        this.views = views;
+        this.clock = clock;
+        this.sessions = sessions;
+        this.collections = collections;
     }
 
     /** Creates the missing collections. Call it before taking any lock. */
     void createCollections(Operation operation) {
         for (Namespace namespace : PreparedRows.ALL) {
-            if (parts.views().catalog().find(namespace).isEmpty()) {
-                var _ = new CollectionWriter(parts)
-                        .createImplicitly(
-                                namespace,
-                                Operation.ofProcess("transactions", namespace.database(), operation.deadline()));
+            if (views.catalog().find(namespace).isEmpty()) {
+                var _ = collections.createImplicitly(
+                        namespace, Operation.ofProcess("transactions", namespace.database(), operation.deadline()));
             }
         }
     }
 
     /** Stores a transaction with its locks. Throws WriteConflict if one of its documents is in a critical section. */
-    ChangeList prepare(Transaction transaction, Optional<ShardId> coordinator) {
+    void prepare(WriteUnit unit, Transaction transaction, Optional<ShardId> coordinator) {
         checkOwnership(transaction);
-        Term term = transaction.term();
-        ChangeList changes = parts.changes();
-        changes.carries(transaction.changes());
+
+        ChangeList changes = unit.changes();
+        changes.markPrepareOf(transaction.changes());
         for (Change change : transaction.changes().soFar()) {
             // A read at the commit time, which precedes the commit's application here, must know these flags.
             if (change instanceof Change.OfCatalog(CatalogChange.AddMultikey flags)
-                    && parts.views().catalog().byIdent(flags.ident()).isPresent()) {
+                    && views.catalog().byIdent(flags.ident()).isPresent()) {
                 changes.catalog(flags);
             }
         }
         RawDocument id = transaction.id().toRaw();
         RawBuilder record = new RawBuilder(2_048)
                 .put("_id", id)
-                .put("highestIdent", term.highestIdent())
+                .put("highestIdent", unit.primary().highestIdent())
                 .put(
                         PreparedRows.LOCKS,
                         store(
-                                term,
+                                unit,
                                 id,
                                 PreparedRows.LOCKS,
-                                LockRecord.of(transaction.locks()).toByteArray(),
-                                changes))
+                                LockRecord.of(transaction.locks()).toByteArray()))
                 .put(
                         PreparedRows.CHANGES,
                         store(
-                                term,
+                                unit,
                                 id,
                                 PreparedRows.CHANGES,
                                 ProposalCodec.encode(
-                                        new Proposal(0, transaction.changes().logged())),
-                                changes));
+                                        new Proposal(0, transaction.changes().logged()))));
         if (changes.patchedBytes() > 0) {
             record.put(PreparedRows.PATCHED_BYTES, changes.patchedBytes());
         }
         coordinator.ifPresent(shard -> record.put("coordinator", shard.name()));
         record.openDocument("written");
         transaction.written().forEach((namespace, uuid) -> record.put(namespace.toString(), new BsonBinary(uuid)));
-        var _ = insertStamped(term, PreparedRows.PREPARED, record.close(), "prepareTime", changes);
-        return changes;
+        var _ = insertStamped(unit, PreparedRows.PREPARED, record.close(), "prepareTime");
     }
 
-    private BsonValue store(Term term, RawDocument id, String field, byte[] bytes, ChangeList changes) {
+    private static BsonValue store(WriteUnit unit, RawDocument id, String field, byte[] bytes) {
         if (bytes.length <= PART_BYTES) {
             return new BsonBinary(bytes);
         }
@@ -115,13 +112,12 @@ public final class PreparedWriter {
         for (int from = 0; from < bytes.length; from += PART_BYTES) {
             byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PART_BYTES));
             insert(
-                    term,
+                    unit,
                     PreparedRows.PARTS,
                     new RawBuilder(part.length + 256)
                             .put("_id", PreparedRows.partId(id, field, count++))
                             .put("b", new BsonBinary(part))
-                            .build(),
-                    changes);
+                            .build());
         }
         return new BsonInt32(count);
     }
@@ -129,8 +125,7 @@ public final class PreparedWriter {
     private void checkOwnership(Transaction transaction) {
         boolean migrating = transaction.locks().anyShardKey((ident, key) -> {
             Optional<CollectionEntry> known = transaction.view().catalog().byIdent(ident);
-            CollectionEntry now =
-                    parts.views().catalog().byIdent(ident).or(() -> known).orElseThrow();
+            CollectionEntry now = views.catalog().byIdent(ident).or(() -> known).orElseThrow();
             return DocumentOwnership.of(now, known.orElse(now), Optional.of(key)) != DocumentOwnership.OWNED;
         });
         if (migrating) {
@@ -141,95 +136,58 @@ public final class PreparedWriter {
 
     /** Returns a prepared transaction, or throws NoSuchTransaction. */
     PreparedTransaction find(TransactionId id) {
-        return parts.views().prepared().stream()
+        return views.prepared().stream()
                 .filter(transaction -> transaction.id().equals(id))
                 .findFirst()
                 .orElseThrow(id::notFound);
     }
 
     /** Replaces a prepared transaction by its outcome. A commit is applied after its commit time. */
-    ChangeList decide(Term term, TransactionId id, Optional<BsonTimestamp> commitTime) {
-        ChangeList changes = parts.changes();
+    void decide(WriteUnit unit, TransactionId id, Optional<BsonTimestamp> commitTime) {
+        ChangeList changes = unit.changes();
         PreparedTransaction transaction = find(id);
         BsonTimestamp prepareTime = new BsonTimestamp(transaction.time());
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             PreparedRecord record = PreparedRecord.read(view, transaction);
             commitTime.ifPresent(time -> {
                 if (time.compareTo(prepareTime) < 0) {
                     throw ErrorCode.INVALID_OPTIONS.because(
                             "'commitTimestamp' %s must not be less than the 'prepareTimestamp' %s", time, prepareTime);
                 }
-                changes.again(record.logged(), record.patchedBytes());
-                new SessionWriter(parts).commit(term, id.lsid(), id.number(), Set.of(), changes);
-                parts.proposer().atLeast(new BsonTimestamp(time.getValue() + 1));
+                changes.addPrepared(record.logged(), record.patchedBytes());
+                sessions.commit(unit, id.lsid(), id.number(), Set.of());
+                unit.commitNotBefore(new BsonTimestamp(time.getValue() + 1));
             });
-            delete(PreparedRows.PREPARED, transaction.record(), record.document(), changes);
+            delete(unit, PreparedRows.PREPARED, transaction.record(), record.document());
             for (String field : List.of(PreparedRows.LOCKS, PreparedRows.CHANGES)) {
-                record.parts(field).forEach(part -> delete(PreparedRows.PARTS, part.id(), part.document(), changes));
+                record.parts(field).forEach(part -> delete(unit, PreparedRows.PARTS, part.id(), part.document()));
             }
         }
         insert(
-                term,
+                unit,
                 PreparedRows.DECIDED,
                 new RawBuilder(160)
                         .put("_id", id.toRaw())
                         .put("committed", commitTime.isPresent())
-                        .put("at", new BsonDateTime(parts.clock().wallMillis()))
+                        .put("at", new BsonDateTime(clock.wallMillis()))
                         .put("time", commitTime.orElse(prepareTime))
-                        .build(),
-                changes);
-        return changes;
-    }
-
-    /** Deletes one batch of the outcomes recorded before a wall-clock time, and returns their number. */
-    public int forgetDecisions(long before, Operation operation) {
-        Term term = parts.terms().current();
-        ChangeList changes = parts.changes();
-        int count = 0;
-        try (View view = parts.views().open()) {
-            Optional<CollectionEntry> collection = view.find(PreparedRows.DECIDED);
-            if (collection.isEmpty()) {
-                return 0;
-            }
-            try (Rows rows = view.records(collection.get())) {
-                for (boolean valid = rows.seek(resumeKey.orElseGet(
-                                new RecordStore(collection.get().ident())::start));
-                        valid && count < WriteLimits.PROPOSAL_DOCUMENTS;
-                        valid = rows.next()) {
-                    RawDocument outcome = RawDocument.of(rows.value());
-                    if (outcome.find("at").int64() >= before) {
-                        break;
-                    }
-                    delete(PreparedRows.DECIDED, RecordStore.recordId(rows.key()), outcome, changes);
-                    resumeKey = Optional.of(rows.key());
-                    count++;
-                }
-            }
-        }
-        parts.proposer().propose(term.locks().begin(), changes, operation);
-        return count;
+                        .build());
     }
 
     /** Inserts a document whose last field becomes the cluster time of the write. */
-    RecordId insertStamped(Term term, Namespace namespace, RawBuilder fields, String timeField, ChangeList changes) {
-        CollectionEntry collection = parts.views().catalog().get(namespace);
+    static RecordId insertStamped(WriteUnit unit, Namespace namespace, RawBuilder fields, String timeField) {
+        CollectionEntry collection = unit.catalog().get(namespace);
         RawDocument document = fields.put(timeField, new BsonTimestamp(0)).build();
-        RecordId record = term.nextRecord(collection);
-        changes.bookStamped(collection, record, document, parts.indexer().keys(collection, document));
+        RecordId record = unit.primary().nextRecord(collection);
+        unit.changes().insertStamped(collection, record, document, unit.keys(collection, document));
         return record;
     }
 
-    private void insert(Term term, Namespace namespace, RawDocument document, ChangeList changes) {
-        CollectionEntry collection = parts.views().catalog().get(namespace);
-        changes.book(
-                collection,
-                term.nextRecord(collection),
-                document,
-                parts.indexer().keys(collection, document));
+    private static void insert(WriteUnit unit, Namespace namespace, RawDocument document) {
+        unit.insertInternal(unit.catalog().get(namespace), document);
     }
 
-    void delete(Namespace namespace, RecordId record, RawDocument document, ChangeList changes) {
-        CollectionEntry collection = parts.views().catalog().get(namespace);
-        changes.unbook(collection, record, document, parts.indexer().keys(collection, document));
+    static void delete(WriteUnit unit, Namespace namespace, RecordId record, RawDocument document) {
+        unit.deleteInternal(unit.catalog().get(namespace), record, document);
     }
 }

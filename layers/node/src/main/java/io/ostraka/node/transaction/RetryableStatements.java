@@ -10,9 +10,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.session.HeldSession;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -29,20 +27,18 @@ final class RetryableStatements implements AutoCloseable {
     private final Transaction transaction;
     private final Operation operation;
     private final HeldSession session;
-    private final Views views;
 
     /** Throws WriteConflict if a statement has already run. The router then requests its result without a transaction. */
-    RetryableStatements(WriteParts parts, Transaction transaction, Operation operation) {
+    RetryableStatements(SessionWriter sessions, Transaction transaction, Operation operation) {
         this.transaction = transaction;
         this.operation = operation;
-        views = parts.views();
+
         List<Integer> statements = operation.options().stmtIds();
         session = transaction
                 .routing()
                 .flatMap(ParticipantOptions::retryableWrite)
                 .filter(_ -> !statements.isEmpty())
-                .map(write -> new SessionWriter(parts)
-                        .holdInTransaction(transaction.term(), transaction.locks(), write, operation))
+                .map(write -> sessions.holdInTransaction(transaction.unit(), write, operation))
                 .orElse(HeldSession.NONE);
         if (session.isRetryable() && session.hasRunAny(statements)) {
             session.close();
@@ -53,7 +49,9 @@ final class RetryableStatements implements AutoCloseable {
     /** Attributes the following changes to the statement at a position. */
     void begin(int position) {
         if (session.isRetryable()) {
-            transaction.changes().under(session.statement(operation.options().statement(position)));
+            transaction
+                    .changes()
+                    .setStatement(session.statement(operation.options().statement(position)));
         }
     }
 
@@ -80,7 +78,7 @@ final class RetryableStatements implements AutoCloseable {
                     new BsonDocument("msg", new BsonString("upserted on another shard")));
         }
         int from = changes.soFar().size();
-        session.addTo(changes, collection.uuid(), transaction.locks());
+        session.addTo(transaction.unit(), collection.uuid());
         for (Change change : changes.soFar().subList(from, changes.soFar().size())) {
             // A new primary learns from the locks which record IDs a prepared transaction has taken.
             if (change instanceof Change.PutRecord put) {
@@ -91,9 +89,9 @@ final class RetryableStatements implements AutoCloseable {
 
     /** Makes every migration wait for this transaction, because an upsert locks no document in its filter's range. */
     private void excludeCriticalSections(CollectionEntry collection) {
-        lock(collection.ident(), transaction.term().nextRecord(collection));
+        lock(collection.ident(), transaction.primary().nextRecord(collection));
         Optional<Ownership> current =
-                views.catalog().byIdent(collection.ident()).flatMap(CollectionEntry::ownership);
+                transaction.unit().catalog().byIdent(collection.ident()).flatMap(CollectionEntry::ownership);
         if (!current.equals(collection.ownership())
                 || current.filter(owned -> !owned.blocked().isEmpty()).isPresent()) {
             throw ErrorCode.WRITE_CONFLICT.because("A range of %s is being migrated", collection.namespace());

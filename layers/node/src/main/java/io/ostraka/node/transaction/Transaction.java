@@ -18,13 +18,12 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
-import io.ostraka.node.view.LaidChanges;
+import io.ostraka.node.view.ChangeOverlay;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
-import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.PrimaryState;
+import io.ostraka.node.write.WriteUnit;
 import io.ostraka.storage.Overlay;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,14 +84,14 @@ public final class Transaction {
     private final TransactionId id;
     private final Status status;
     private final Optional<ParticipantOptions> routing;
-    private final Term term;
+    private final WriteUnit unit;
     private final LockSet locks;
     private final long startedNanos;
     private final long snapshotTime;
     private final long commitsUpTo;
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
-    private final Proposer proposer;
+
     private final View base;
     private final Set<Namespace> locked = new HashSet<>();
     private final Set<Namespace> created = new HashSet<>();
@@ -111,8 +110,9 @@ public final class Transaction {
     private Optional<Conflict> conflict = Optional.empty();
     private Optional<RawDocument> relocated = Optional.empty();
 
-    Transaction(WriteParts parts, Term term, Snapshot snapshot, LockSet locks, Operation operation) {
-        this.term = term;
+    /** Starts a transaction. It takes over the unit, which collects its locks and changes until the commit. */
+    Transaction(WriteUnit unit, Snapshot snapshot, long startedNanos, Operation operation) {
+        this.unit = unit;
         id = TransactionId.of(operation);
         status = new Status(id.number());
         routing = ParticipantOptions.of(operation);
@@ -121,18 +121,18 @@ public final class Transaction {
         snapshotTime = snapshot.time();
         undecided = new ArrayList<>(snapshot.view().prepared());
         commitsUpTo = snapshot.commitsUpTo();
-        startedNanos = parts.clock().nanos();
-        changes = parts.changes();
+        this.startedNanos = startedNanos;
+        changes = unit.changes();
         if (ParticipantOptions.maintainsGlobalIndexes(operation)) {
-            changes.collectEntryChanges(entryChanges);
+            changes.collectGlobalIndexChanges(entryChanges);
         }
-        proposer = parts.proposer();
+
         activeNanos = startedNanos;
         heartbeatNanos = startedNanos;
-        this.locks = locks;
+        locks = unit.locks();
         locks.markTransaction();
         if (!isInternal()) {
-            changes.under(
+            changes.setStatement(
                     Optional.of(new OplogRow.Statement(id.lsid(), id.number(), OplogRow.Statement.OF_TRANSACTION)));
         }
     }
@@ -158,8 +158,12 @@ public final class Transaction {
         return routing.filter(ParticipantOptions::isInternal).isPresent();
     }
 
-    Term term() {
-        return term;
+    WriteUnit unit() {
+        return unit;
+    }
+
+    PrimaryState primary() {
+        return unit.primary();
     }
 
     LockSet locks() {
@@ -324,7 +328,7 @@ public final class Transaction {
         overlay(all.subList(overlaid, all.size()));
         overlaid = all.size();
         changes.checkTransaction(changes.bytes());
-        proposer.expect(changes.bytes());
+        unit.announceSize();
         reserve(changes.bytes());
     }
 
@@ -335,7 +339,7 @@ public final class Transaction {
     }
 
     private void overlay(List<Change> added) {
-        Catalog catalog = LaidChanges.lay(added, overlay, view.catalog());
+        Catalog catalog = ChangeOverlay.apply(added, overlay, view.catalog());
         if (!catalog.equals(view.catalog())) {
             view = view.with(catalog);
         }
@@ -360,7 +364,7 @@ public final class Transaction {
         view.close();
         memory.close();
         if (next == State.COMMITTED || next == State.ABORTED) {
-            locks.close();
+            unit.close();
         }
     }
 }

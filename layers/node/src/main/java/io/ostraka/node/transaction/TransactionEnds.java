@@ -9,10 +9,12 @@ import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnits;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonTimestamp;
@@ -21,48 +23,55 @@ import org.jspecify.annotations.NullMarked;
 /** Prepares, commits and aborts the transactions of one member. All methods are idempotent. Thread-safe. */
 @NullMarked
 public final class TransactionEnds {
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final Clock clock;
     private final Transactions transactions;
     private final SessionWriter sessions;
     private final PreparedWriter writer;
 
-    TransactionEnds(WriteParts parts, Transactions transactions) {
-        this.parts = parts;
+    public TransactionEnds(
+            WriteUnits units,
+            Views views,
+            Clock clock,
+            Transactions transactions,
+            SessionWriter sessions,
+            CollectionWriter collections) {
+        this.units = units;
+        this.views = views;
+        this.clock = clock;
         this.transactions = transactions;
-        sessions = new SessionWriter(parts);
-        writer = new PreparedWriter(parts);
+        this.sessions = sessions;
+        writer = new PreparedWriter(views, clock, sessions, collections);
     }
 
     /** Returns the coordinator's side of two-phase commit. */
     public CommitDecisions decisions() {
-        return new CommitDecisions(parts, transactions, this);
+        return new CommitDecisions(units, views, transactions, this, writer);
     }
 
     /** Delays the expiry of an internal transaction whose router is still running it. */
     public void keepAlive(TransactionId id) {
-        transactions
-                .findOpen(id)
-                .ifPresent(transaction -> transaction.keepAlive(parts.clock().nanos()));
+        transactions.findOpen(id).ifPresent(transaction -> transaction.keepAlive(clock.nanos()));
     }
 
     /** Makes a transaction durable until it is decided, and returns its prepare time. */
     public BsonTimestamp prepare(Optional<ShardId> coordinator, Operation operation) {
         writer.createCollections(operation);
         TransactionId id = TransactionId.of(operation);
-        try (LockedSession session = new LockedSession(parts, id, operation)) {
+        try (LockedSession session = new LockedSession(units, id, operation)) {
             if (session.prepared().isEmpty()) {
-                Transaction transaction = transactions.resume(sessions, id);
-                ChangeList changes;
+                Transaction transaction = transactions.resume(id);
                 try {
-                    changes = writer.prepare(transaction, coordinator);
+                    writer.prepare(session.unit(), transaction, coordinator);
                 } catch (CommandException error) {
                     transactions.end(transaction, false);
                     throw error;
                 }
                 transactions.close(transaction, Transaction.State.PREPARED);
-                session.propose(changes, applied -> {
+                session.commit(session.unit(), applied -> {
                     if (applied) {
-                        transaction.term().prepared().add(id.lsid(), id.number(), transaction.locks());
+                        transaction.primary().prepared().add(id.lsid(), id.number(), transaction.locks());
                         transactions.counters().prepared();
                     } else {
                         transaction.moveTo(Transaction.State.ABORTED);
@@ -82,7 +91,7 @@ public final class TransactionEnds {
      */
     public void commit(Optional<BsonTimestamp> time, boolean confirmSnapshot, Operation operation) {
         TransactionId id = TransactionId.of(operation);
-        try (LockedSession session = new LockedSession(parts, id, operation)) {
+        try (LockedSession session = new LockedSession(units, id, operation)) {
             if (session.prepared().isPresent()) {
                 if (time.isEmpty()) {
                     throw ErrorCode.INVALID_OPTIONS.because(
@@ -92,7 +101,7 @@ public final class TransactionEnds {
                 return;
             }
             transactions.checkNotOlder(id);
-            if (transactions.isCommitted(sessions, id)) {
+            if (transactions.isCommitted(id)) {
                 return;
             }
             Transaction transaction = transactions.findOpen(id).orElseThrow(() -> {
@@ -110,7 +119,7 @@ public final class TransactionEnds {
             long assumed = confirmSnapshot
                     ? transaction.snapshotTime()
                     : transaction.routing().map(ParticipantOptions::time).orElse(0L);
-            if (Long.compareUnsigned(parts.views().time(), assumed) < 0) {
+            if (Long.compareUnsigned(views.time(), assumed) < 0) {
                 session.confirmLeadership();
             }
             transactions.close(transaction, Transaction.State.COMMITTED);
@@ -120,21 +129,19 @@ public final class TransactionEnds {
     /** Writes an open transaction's changes together with its session record. */
     void commitChanges(LockedSession session, Transaction transaction) {
         sessions.commit(
-                session.term(),
+                transaction.unit(),
                 transaction.lsid(),
                 transaction.number(),
-                transaction.isInternal() ? Set.of() : transaction.collections(),
-                transaction.changes());
-        ChangeList changes = transaction.changes();
+                transaction.isInternal() ? Set.of() : transaction.collections());
         transactions.close(transaction, Transaction.State.COMMITTING);
-        session.propose(
-                changes,
+        session.commit(
+                transaction.unit(),
                 applied -> transaction.moveTo(applied ? Transaction.State.COMMITTED : Transaction.State.ABORTED));
     }
 
     /** Applies a coordinator's decision. A transaction that is no longer prepared has already received it. */
     public void applyDecision(DecisionRequest request, Operation operation) {
-        try (LockedSession session = new LockedSession(parts, request.id(), operation)) {
+        try (LockedSession session = new LockedSession(units, request.id(), operation)) {
             if (session.prepared().isPresent()) {
                 decide(session, request.id(), request.commitTime());
             } else if (request.commitTime().isPresent()) {
@@ -150,9 +157,10 @@ public final class TransactionEnds {
         // The parts are read, joined, decoded and encoded again.
         MemoryAccount.current()
                 .hold(MemoryUse.PREPARED, MemoryAccount.COPIES * writer.find(id).bytes());
-        session.propose(writer.decide(session.term(), id, commitTime), applied -> {
+        writer.decide(session.unit(), id, commitTime);
+        session.commit(session.unit(), applied -> {
             if (applied) {
-                session.term().prepared().decided(held);
+                session.unit().primary().prepared().decided(held);
                 transactions.counters().decided(commitTime.isPresent());
             }
         });
@@ -165,7 +173,7 @@ public final class TransactionEnds {
      */
     public void abort(boolean decided, Operation operation) {
         TransactionId id = TransactionId.of(operation);
-        try (LockedSession session = new LockedSession(parts, id, operation)) {
+        try (LockedSession session = new LockedSession(units, id, operation)) {
             if (session.prepared().isPresent()) {
                 if (!decided) {
                     throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
@@ -176,7 +184,7 @@ public final class TransactionEnds {
                     .find(id)
                     .filter(status -> status.abortedByClient)
                     .isEmpty()) {
-                transactions.end(transactions.resume(sessions, id), true);
+                transactions.end(transactions.resume(id), true);
             }
         }
     }

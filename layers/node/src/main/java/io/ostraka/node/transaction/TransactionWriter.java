@@ -20,11 +20,14 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.InsertOutcome;
@@ -32,8 +35,8 @@ import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.ShardKeyChange;
 import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteError;
-import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.KeyLookup;
@@ -56,19 +59,38 @@ public final class TransactionWriter {
 
     private static final RawDocument INSERTED = new RawBuilder().put("n", 1).build();
 
-    private final WriteParts parts;
+    private final Views views;
+    private final WriteChecks checks;
+    private final DocumentPreparer preparer;
+    private final CollectionWriter collections;
+    private final SessionWriter sessions;
     private final Transaction transaction;
     private final Operation operation;
 
-    public TransactionWriter(WriteParts parts, Transaction transaction, Operation operation) {
-        this.parts = parts;
+    TransactionWriter(
+            Views views,
+            WriteChecks checks,
+            DocumentPreparer preparer,
+            CollectionWriter collections,
+            SessionWriter sessions,
+            Transaction transaction,
+            Operation operation) {
+        this.views = views;
+        this.checks = checks;
+        this.preparer = preparer;
+        this.collections = collections;
+        this.sessions = sessions;
         this.transaction = transaction;
         this.operation = operation;
     }
 
+    Transaction transaction() {
+        return transaction;
+    }
+
     public InsertOutcome insert(Namespace namespace, List<RawDocument> documents) {
         CollectionEntry collection = writable(namespace);
-        try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+        try (RetryableStatements retryable = new RetryableStatements(sessions, transaction, operation)) {
             return insertAll(collection, documents, retryable);
         }
     }
@@ -106,11 +128,11 @@ public final class TransactionWriter {
     }
 
     RawDocument insert(CollectionEntry collection, RawDocument given) {
-        RawDocument document = parts.prepare(collection, given).compact();
-        parts.validators().check(collection, document, operation);
-        List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+        RawDocument document = preparer.prepare(collection, given).compact();
+        preparer.validate(collection, document, operation);
+        List<DocumentKeys> keys = transaction.unit().keys(collection, document);
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
-        RecordId id = transaction.term().nextRecord(collection, document);
+        RecordId id = transaction.primary().nextRecord(collection, document);
         lock(collection, id, shardKey);
         transaction.markTouched(collection.ident(), id);
         checkOwned(collection, shardKey);
@@ -122,10 +144,10 @@ public final class TransactionWriter {
 
     private void wrote(CollectionEntry collection, Optional<byte[]> shardKey, RawDocument document) {
         if (transaction.changes().needsDiskSpace()) {
-            parts.proposer().checkDisk();
+            transaction.unit().checkDisk();
         }
         transaction.markChanged(collection.uuid());
-        shardKey.ifPresent(key -> parts.guard().wrote(collection, key, document.size()));
+        shardKey.ifPresent(key -> checks.guard().wrote(collection, key, document.size()));
         transaction.publishChanges();
     }
 
@@ -145,10 +167,10 @@ public final class TransactionWriter {
 
     /** Locks a collection for writing, and creates it if it is missing. */
     CollectionEntry writable(Namespace namespace) {
-        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
+        checks.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Optional<CollectionEntry> found = found(namespace);
         if (found.isEmpty()) {
-            parts.guard().checkImplicitCreate(operation, namespace);
+            checks.guard().checkImplicitCreate(operation, namespace);
             var _ = create(namespace, CollectionWriter.Definition.PLAIN);
             return transaction.view().catalog().get(namespace);
         }
@@ -178,9 +200,9 @@ public final class TransactionWriter {
                 transaction.viewOf(scope, operation).find(namespace);
         if (transaction.routing().isPresent()) {
             SnapshotPlacement.check(
-                    operation, namespace, collection, parts.views().catalog().find(namespace));
+                    operation, namespace, collection, views.catalog().find(namespace));
         }
-        parts.checkWrite(operation, namespace, collection);
+        checks.checkWrite(operation, namespace, collection);
         return collection;
     }
 
@@ -190,7 +212,7 @@ public final class TransactionWriter {
             transaction.locks().collectionLate(collection.namespace(), false, operation);
             var _ = transaction.markLocked(collection.namespace());
         }
-        Optional<CollectionEntry> now = parts.views().catalog().byIdent(collection.ident());
+        Optional<CollectionEntry> now = views.catalog().byIdent(collection.ident());
         if (now.isEmpty() || !isSame(now.get(), collection)) {
             throw WRITE_CONFLICT.because(
                     "Write conflict during a transaction: collection %s was dropped, renamed or modified "
@@ -215,11 +237,10 @@ public final class TransactionWriter {
     }
 
     private void checkOwned(CollectionEntry collection, Optional<byte[]> shardKey) {
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = views.catalog().byIdent(collection.ident()).orElse(collection);
         switch (DocumentOwnership.of(now, collection, shardKey)) {
             case OWNED -> {}
-            case UNOWNED -> throw parts.guard().unowned(operation, now);
+            case UNOWNED -> throw checks.guard().unowned(operation, now);
             case BLOCKED ->
                 throw WRITE_CONFLICT.because(
                         "A range of %s is being migrated to another shard. Retry the transaction.",
@@ -231,8 +252,8 @@ public final class TransactionWriter {
     void checkStillAbsent(CollectionEntry collection, RawDocument document) {
         take(
                 collection,
-                transaction.term().nextRecord(collection),
-                parts.indexer().keys(collection, document),
+                transaction.primary().nextRecord(collection),
+                transaction.unit().keys(collection, document),
                 List.of());
         checkOwned(collection, DocumentOwnership.shardKey(collection, document));
     }
@@ -244,7 +265,7 @@ public final class TransactionWriter {
         try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
             unique.take(id, keys, before);
         }
-        try (View now = parts.views().open()) {
+        try (View now = views.open()) {
             for (int i = 0; i < keys.size(); i++) {
                 DocumentKeys each = keys.get(i);
                 Set<KeyString> kept =
@@ -290,7 +311,7 @@ public final class TransactionWriter {
             Optional<Supplier<RawDocument>> upsert,
             Function<EditOutcome, RawDocument> result) {
         return failing(() -> {
-            try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+            try (RetryableStatements retryable = new RetryableStatements(sessions, transaction, operation)) {
                 retryable.begin(0);
                 EditOutcome outcome = first(namespace, selection, edit, upsert);
                 if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
@@ -331,11 +352,11 @@ public final class TransactionWriter {
             return EditOutcome.NOTHING;
         }
         CollectionEntry entry = writable(namespace);
-        RawDocument document = parts.prepare(entry, upsert.get().get()).compact();
+        RawDocument document = preparer.prepare(entry, upsert.get().get()).compact();
         if (!relocates(entry, document)) {
             return new EditOutcome(insert(entry, document));
         }
-        parts.validators().check(entry, document, operation);
+        preparer.validate(entry, document, operation);
         transaction.relocate(document);
         return new EditOutcome(document);
     }
@@ -401,7 +422,7 @@ public final class TransactionWriter {
         if (outcome.modified() == 0) {
             return outcome;
         }
-        List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
+        List<DocumentKeys> keysBefore = transaction.unit().keys(collection, before);
         // An insert of a key that this write frees must wait for the outcome.
         lockKeys(collection, keysBefore);
         after.ifPresent(document -> checkAfter(collection, id, before, document, many));
@@ -412,18 +433,18 @@ public final class TransactionWriter {
             return outcome;
         }
 
-        List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
+        List<DocumentKeys> keysAfter = transaction.unit().keys(collection, after.get());
         take(collection, id, keysAfter, keysBefore);
         ShardKeyChange.of(collection, before, after.get(), keysAfter).ifPresent(change -> check(collection, change));
         RecordId target = id;
         if (collection.relocates(id, after.get())) {
-            target = transaction.term().nextRecord(collection, after.get());
+            target = transaction.primary().nextRecord(collection, after.get());
             lock(collection, target, DocumentOwnership.storedKey(collection, after.get()));
             transaction.markTouched(collection.ident(), target);
             // A scan would return the record again, or miss it, at its new position.
             transaction.isolateOpenCursors();
         }
-        transaction.changes().editedBy(edit);
+        transaction.changes().setEdit(edit);
         transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);
         wrote(collection, keyBefore, after.get());
         return outcome;
@@ -432,7 +453,7 @@ public final class TransactionWriter {
     /** Checks a new shard key both in the snapshot and now. The caller holds the lock of the {@code _id}. */
     private void check(CollectionEntry collection, ShardKeyChange change) {
         change.check(transaction.viewOf(ReadScope.NOTHING, operation));
-        try (View now = parts.views().open()) {
+        try (View now = views.open()) {
             if (change.conflicts(now).stream().anyMatch(id -> !transaction.hasTouched(collection.ident(), id))) {
                 throw conflict(collection);
             }
@@ -441,7 +462,7 @@ public final class TransactionWriter {
 
     /** The caller holds the document's lock. */
     private boolean hasChangedSinceSnapshot(CollectionEntry collection, RecordId id) {
-        try (View now = parts.views().open()) {
+        try (View now = views.open()) {
             return now.hasChangedSince(transaction.snapshotTime(), collection, id);
         }
     }
@@ -451,7 +472,7 @@ public final class TransactionWriter {
         if (after.size() > NewDocument.MAX_BYTES) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", NewDocument.MAX_BYTES);
         }
-        parts.validators().check(collection, before, after, operation);
+        preparer.validate(collection, before, after, operation);
         Optional<byte[]> keyBefore = DocumentOwnership.storedKey(collection, before);
         Optional<byte[]> keyAfter = DocumentOwnership.shardKey(collection, after);
         if (keyBefore.isEmpty() || keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {
@@ -482,15 +503,15 @@ public final class TransactionWriter {
         if (transaction.markLocked(namespace)) {
             transaction.locks().collectionLate(namespace, true, operation);
         }
-        Optional<CollectionEntry> now = parts.views().catalog().find(namespace);
+        Optional<CollectionEntry> now = views.catalog().find(namespace);
         if (now.isPresent()) {
             throw WRITE_CONFLICT.because(
                     "Write conflict during a transaction: collection %s was created since it began. Retry the"
                             + " transaction.",
                     namespace);
         }
-        parts.checkDdl(operation, namespace, now);
-        CollectionWriter.addCreate(parts, transaction.term(), namespace, definition, transaction.changes());
+        checks.checkDdl(operation, namespace, now);
+        collections.addCreate(transaction.unit(), namespace, definition);
         transaction.markCreated(namespace);
         transaction.publishChanges();
         transaction.markChanged(transaction.view().catalog().get(namespace).uuid());
@@ -502,7 +523,7 @@ public final class TransactionWriter {
             Namespace namespace, List<io.ostraka.query.index.IndexDefinition> definitions) {
         boolean made = found(namespace).isEmpty();
         if (made) {
-            parts.guard().checkImplicitCreate(operation, namespace);
+            checks.guard().checkImplicitCreate(operation, namespace);
             made = create(namespace, CollectionWriter.Definition.PLAIN);
         }
         CollectionEntry collection = transaction.view().catalog().get(namespace);
@@ -518,7 +539,7 @@ public final class TransactionWriter {
                     "Cannot create new indexes on existing collection %s in a multi-document transaction.", namespace);
         }
         for (var definition : missing) {
-            IndexWriter.addReady(parts.views(), transaction.term(), collection, definition, transaction.changes());
+            IndexWriter.addReady(views, transaction.primary(), collection, definition, transaction.changes());
         }
         transaction.publishChanges();
         return new IndexWriter.Created(

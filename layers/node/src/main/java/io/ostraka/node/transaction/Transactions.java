@@ -9,14 +9,16 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transaction.State;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionRecord;
-import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,15 +53,24 @@ public final class Transactions {
 
     private record Running(Operation operation, Transaction transaction) {}
 
+    private final WriteUnits units;
+    private final SessionWriter sessions;
+    private final Clock clock;
     private final Map<RawDocument, Transaction> open = new ConcurrentHashMap<>();
     private final LinkedHashMap<RawDocument, Transaction.Status> latest = new LinkedHashMap<>();
     /** By operation ID, which nested commands share. */
     private final Map<Long, Running> running = new ConcurrentHashMap<>();
 
     private final TransactionCounters counters = new TransactionCounters();
-    private @Nullable Term watched;
+    private @Nullable PrimaryState watched;
     private volatile long lifetimeNanos = TimeUnit.SECONDS.toNanos(LIFETIME_SECONDS);
     private volatile ObjLongConsumer<RawDocument> whenEnded = (_, _) -> {};
+
+    public Transactions(WriteUnits units, SessionWriter sessions, Clock clock) {
+        this.units = units;
+        this.sessions = sessions;
+        this.clock = clock;
+    }
 
     public void setLifetime(long seconds) {
         lifetimeNanos = TimeUnit.SECONDS.toNanos(seconds);
@@ -98,7 +109,7 @@ public final class Transactions {
     Optional<Transaction> findOpen(TransactionId id) {
         return Optional.ofNullable(open.get(id.lsid()))
                 .filter(transaction -> transaction.number() == id.number()
-                        && !transaction.term().leadership().isOver());
+                        && !transaction.primary().leadership().isOver());
     }
 
     /**
@@ -115,7 +126,7 @@ public final class Transactions {
             Supplier<RawDocument> body) {}
 
     /** Runs a statement, and starts the transaction for the first one. An error or write error aborts it. */
-    public RawDocument run(WriteParts parts, Statement statement) {
+    public RawDocument run(Statement statement) {
         Operation operation = statement.operation();
         boolean first = operation.options().transaction() == Operation.InTransaction.STARTS;
         if (operation.options().writeConcern().isPresent()) {
@@ -127,15 +138,15 @@ public final class Transactions {
                     "Only the first command in a transaction may specify a readConcern");
         }
         TransactionId id = TransactionId.of(operation);
-        SessionWriter sessions = new SessionWriter(parts);
+
         sessions.prepare(operation);
-        Term term = parts.terms().current();
-        try (LockSet _ = term.prepared().session(id.lsid(), id.number(), operation)) {
-            if (term.prepared().find(id.lsid(), id.number()).isPresent()) {
+        PrimaryState primary = units.primary();
+        try (LockSet _ = primary.prepared().session(id.lsid(), id.number(), operation)) {
+            if (primary.prepared().find(id.lsid(), id.number()).isPresent()) {
                 throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
                         "Cannot call any operation other than abort, prepare or commit on a prepared transaction");
             }
-            return first ? runFirst(parts, term, id, statement) : execute(parts, resume(sessions, id), statement);
+            return first ? runFirst(primary, id, statement) : execute(resume(id), statement);
         }
     }
 
@@ -144,41 +155,36 @@ public final class Transactions {
      * document. After a conflict it queues too, and restarts with that lock. It does not queue if it may hold locks on
      * another shard, or behind a transaction, which can stay open for long.
      */
-    private RawDocument runFirst(WriteParts parts, Term term, TransactionId id, Statement statement) {
-        Transaction transaction = start(parts, term, id, statement, term.locks().begin());
+    private RawDocument runFirst(PrimaryState primary, TransactionId id, Statement statement) {
+        Transaction transaction = start(units.begin(primary), id, statement);
         try {
-            return execute(parts, transaction, statement);
+            return execute(transaction, statement);
         } catch (CommandException error) {
             Transaction.Conflict conflict = transaction
                     .conflict()
                     .filter(_ -> ParticipantOptions.mayQueue(statement.operation())
                             && error.code() == ErrorCode.WRITE_CONFLICT)
-                    .filter(found -> !term.locks().isHeldByTransaction(found.collection(), found.id()))
+                    .filter(found -> !primary.locks().isHeldByTransaction(found.collection(), found.id()))
                     .orElseThrow(() -> error);
-            return execute(parts, restartWithLock(parts, transaction, statement, conflict), statement);
+            return execute(restartWithLock(transaction, statement, conflict), statement);
         }
     }
 
-    private Transaction restartWithLock(
-            WriteParts parts, Transaction aborted, Statement statement, Transaction.Conflict conflict) {
-        LockSet locks = aborted.term().locks().begin();
-        boolean started = false;
+    private Transaction restartWithLock(Transaction aborted, Statement statement, Transaction.Conflict conflict) {
+        WriteUnit unit = units.begin(aborted.primary());
         try {
-            locks.document(conflict.collection(), conflict.id(), conflict.shardKey(), statement.operation());
-            Transaction transaction = start(parts, aborted.term(), aborted.id(), statement, locks);
-            started = true;
-            return transaction;
-        } finally {
-            if (!started) {
-                locks.close();
-            }
+            unit.locks().document(conflict.collection(), conflict.id(), conflict.shardKey(), statement.operation());
+            return start(unit, aborted.id(), statement);
+        } catch (RuntimeException | Error failure) {
+            unit.close();
+            throw failure;
         }
     }
 
-    private RawDocument execute(WriteParts parts, Transaction transaction, Statement statement) {
+    private RawDocument execute(Transaction transaction, Statement statement) {
         Operation operation = statement.operation();
         running.put(operation.id(), new Running(operation, transaction));
-        transaction.changes().atStep(ParticipantOptions.step(operation));
+        transaction.changes().setTransactionStep(ParticipantOptions.step(operation));
         int changesBefore = transaction.changes().soFar().size();
         boolean continues = false;
         try {
@@ -195,21 +201,18 @@ public final class Transactions {
             throw error;
         } finally {
             running.remove(operation.id());
-            transaction.changes().effects().moveTo(operation);
-            transaction.markActive(parts.clock().nanos());
+            transaction.changes().completion().effects().moveTo(operation);
+            transaction.markActive(clock.nanos());
             if (!continues) {
                 end(transaction, false);
             }
         }
     }
 
-    private Transaction start(WriteParts parts, Term term, TransactionId id, Statement statement, LockSet locks) {
+    private Transaction start(WriteUnit unit, TransactionId id, Statement statement) {
         long highest = Math.max(
                 latest(id.lsid()).map(status -> status.number).orElse(-1L),
-                new SessionWriter(parts)
-                        .find(id.lsid())
-                        .map(SessionRecord::number)
-                        .orElse(-1L));
+                sessions.find(id.lsid()).map(SessionRecord::number).orElse(-1L));
         checkNotOlder(id.number(), highest);
         boolean restarts =
                 (statement.restart() || statement.operation().client().ofCluster())
@@ -226,7 +229,7 @@ public final class Transactions {
                     "Cannot start a transaction: the limit of %d open transactions is reached", MAX_OPEN);
         }
         Transaction transaction =
-                new Transaction(parts, term, statement.snapshot().get(), locks, statement.operation());
+                new Transaction(unit, statement.snapshot().get(), clock.nanos(), statement.operation());
         if (!register(transaction)) {
             transaction.moveTo(State.ABORTED);
             throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
@@ -237,8 +240,8 @@ public final class Transactions {
 
     /** Returns false if the transaction's term has ended. */
     private synchronized boolean register(Transaction transaction) {
-        Term term = transaction.term();
-        if (term.leadership().isOver()) {
+        PrimaryState primary = transaction.primary();
+        if (primary.leadership().isOver()) {
             return false;
         }
         open.put(transaction.lsid(), transaction);
@@ -247,11 +250,11 @@ public final class Transactions {
             latest.pollFirstEntry();
         }
         counters.started();
-        if (!term.equals(watched)) {
-            watched = term;
-            term.leadership()
+        if (!primary.equals(watched)) {
+            watched = primary;
+            primary.leadership()
                     .whenOver(() -> open.values().stream()
-                            .filter(each -> each.term().equals(term))
+                            .filter(each -> each.primary().equals(primary))
                             .forEach(each -> end(each, false)));
         }
         return true;
@@ -270,26 +273,22 @@ public final class Transactions {
     }
 
     /** Returns an open transaction, or throws the reason why it is not open. */
-    Transaction resume(SessionWriter sessions, TransactionId id) {
+    Transaction resume(TransactionId id) {
         checkNotOlder(id);
         return findOpen(id)
-                .orElseThrow(() -> isCommitted(sessions, id)
+                .orElseThrow(() -> isCommitted(id)
                         ? ErrorCode.TRANSACTION_COMMITTED.because(
                                 "Transaction with { txnNumber: %d } has been committed.", id.number())
                         : id.notFound());
     }
 
     /** The caller holds the session's lock, so no commit is in flight. */
-    boolean isCommitted(SessionWriter sessions, TransactionId id) {
+    boolean isCommitted(TransactionId id) {
         return findOpen(id).isEmpty()
                 && (find(id).filter(status -> status.state == State.COMMITTED).isPresent()
                         || sessions.find(id.lsid())
                                 .filter(record -> record.number() == id.number() && record.committed())
                                 .isPresent());
-    }
-
-    public TransactionEnds ends(WriteParts parts) {
-        return new TransactionEnds(parts, this);
     }
 
     /** Ends a transaction's statements for its prepare or commit. Throws if a step-down has just aborted it. */
@@ -389,7 +388,7 @@ public final class Transactions {
     }
 
     private boolean abortIfIdle(Transaction transaction) {
-        try (LockSet session = transaction.term().locks().begin()) {
+        try (LockSet session = transaction.primary().locks().begin()) {
             boolean idle = session.trySession(transaction.lsid());
             if (idle) {
                 end(transaction, false);

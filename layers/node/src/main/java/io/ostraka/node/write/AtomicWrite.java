@@ -10,13 +10,14 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Ids;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.Collection;
@@ -31,27 +32,37 @@ import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The server's own writes: documents of several collections, what this shard owns, and counters, evaluated under locks and
- * applied in <b>one</b> proposal or not at all. Safe for many threads.
+ * Writes the server's own metadata: documents in several internal collections, chunk ownership and orphan counters. A caller's
+ * body runs under exclusive locks, and all its changes commit in one {@link WriteUnit}. Thread-safe.
  */
+@NullMarked
 public final class AtomicWrite {
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Ids ids;
     private final long lockTimeoutNanos;
 
-    public AtomicWrite(WriteParts parts) {
-        this(parts, Timeouts.LOCK.nanos());
+    public AtomicWrite(WriteUnits units, Ids ids) {
+        this(units, ids, Timeouts.LOCK.nanos());
     }
 
-    private AtomicWrite(WriteParts parts, long lockTimeoutNanos) {
-        this.parts = parts;
+    private AtomicWrite(WriteUnits units, Ids ids, long lockTimeoutNanos) {
+        this.units = units;
+        this.ids = ids;
         this.lockTimeoutNanos = lockTimeoutNanos;
+    }
+
+    /** Returns a writer whose changes produce no change events. */
+    public AtomicWrite fromMigrate() {
+        return new AtomicWrite(units.fromMigrate(), ids, lockTimeoutNanos);
     }
 
     /** Returns a writer that fails with LockTimeout after waiting this long for a collection's lock. */
     public AtomicWrite withLockTimeout(long nanos) {
-        return new AtomicWrite(parts, nanos);
+        return new AtomicWrite(units, ids, nanos);
     }
 
     /** Gives a collection the layout of its shard key, unless it has records. Only a change takes the exclusive lock. */
@@ -59,34 +70,33 @@ public final class AtomicWrite {
         Function<View, Optional<CatalogChange.SetOrder>> change = view -> view.find(namespace)
                 .filter(entry -> entry.uuid().equals(uuid) && view.totals(entry).documents() == 0)
                 .flatMap(entry -> {
-                    Optional<RecordOrder> order = RecordOrder.choose(
-                            entry, Optional.of(key), parts.format().getAsInt());
+                    Optional<RecordOrder> order = RecordOrder.choose(entry, Optional.of(key), units.format());
                     return order.equals(entry.order())
                             ? Optional.empty()
                             : Optional.of(new CatalogChange.SetOrder(entry.ident(), order));
                 });
-        try (View view = parts.views().open()) {
-            if (change.apply(view).isEmpty()) {
+        try (LatestSnapshot snapshot = units.newSnapshot()) {
+            if (change.apply(snapshot.get()).isEmpty()) {
                 return;
             }
         }
         run(List.of(namespace), List.of(), operation, write -> {
             change.apply(write.view).ifPresent(write.changes::catalog);
-            return null;
+            return true;
         });
     }
 
-    /** What is decided under the locks. Throwing leaves everything as it was. */
+    /** The code that runs under the locks. If it throws, nothing is written. */
     @FunctionalInterface
-    public interface Body<T> {
+    public interface Body<T extends @Nullable Object> {
         T evaluate(Evaluation evaluation);
     }
 
     /**
-     * Runs a body and proposes what it collected.
+     * Runs a body and commits its changes.
      *
-     * @param collections those whose documents it reads to decide, or writes: nobody else writes them meanwhile
-     * @param ownershipOf those whose ownership it changes: their documents are written by others meanwhile
+     * @param collections the collections whose documents it reads or writes; they are locked exclusively
+     * @param ownershipOf the collections whose ownership it changes; writes to their documents continue
      * @return what the body returned, once everything is applied
      */
     public <T> T run(
@@ -108,53 +118,41 @@ public final class AtomicWrite {
             Operation operation,
             Operation onceProposed,
             Body<T> body) {
-        Term term = parts.terms().current();
-        operation.checkAlive(); // a task of an earlier leadership must not write in this one
-        Set<Namespace> shared = new HashSet<>(ownershipOf);
-        shared.removeAll(collections);
-        LockSet locks =
-                term.locks().begin().limitCollectionWait(lockTimeoutNanos).collections(shared, collections, operation);
-        boolean proposed = false;
-        try {
-            locks.ownership(ownershipOf, operation);
-            try (View view = parts.views().open()) {
-                Evaluation evaluation = new Evaluation(term, view, Set.copyOf(collections), Set.copyOf(ownershipOf));
-                evaluation.changes.disk().markOfServer();
-                T result = body.evaluate(evaluation);
-                evaluation.unique.values().forEach(UniqueCheck::close);
-                if (evaluation.changes.isEmpty()) {
-                    operation.writes().clearTime();
-                    return result;
-                }
-                proposed = true;
-                var outcome = parts.proposer().submit(locks, evaluation.changes, operation);
-                parts.proposer().await(locks, outcome, evaluation.changes, onceProposed);
-                return result;
-            }
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
+        try (WriteUnit unit = units.begin()) {
+            operation.checkAlive(); // A task from an earlier period as primary must not write in this one.
+            Set<Namespace> shared = new HashSet<>(ownershipOf);
+            shared.removeAll(collections);
+            unit.locks()
+                    .limitCollectionWait(lockTimeoutNanos)
+                    .collections(shared, collections, operation)
+                    .ownership(ownershipOf, operation);
+            unit.changes().disk().markOfServer();
+            Evaluation evaluation = new Evaluation(unit, Set.copyOf(collections), Set.copyOf(ownershipOf));
+            T result = body.evaluate(evaluation);
+            evaluation.unique.values().forEach(UniqueCheck::close);
+            unit.commitAsync(operation).await(onceProposed);
+            return result;
         }
     }
 
-    /** The state under the locks, and what is to become of it. One thread, within the body only. */
+    /** A body's snapshot and changes. It is valid only while the body runs. Not thread-safe. */
     public final class Evaluation {
-        private final Term term;
+        private final WriteUnit unit;
         private final View view;
         private final Set<Namespace> collections;
         private final Set<Namespace> ownershipOf;
-        private final ChangeList changes = parts.changes();
+        private final ChangeList changes;
         private final Map<Namespace, CollectionEntry> entries = new HashMap<>();
         private final Map<Namespace, UniqueCheck> unique = new HashMap<>();
         private final Map<Namespace, Map<KeyString, Pending>> written = new HashMap<>();
 
-        /** A document this evaluation has written; gone where there is none. */
+        /** A document that this evaluation has written, or has deleted if it is empty. */
         private record Pending(RecordId id, Optional<RawDocument> document) {}
 
-        private Evaluation(Term term, View view, Set<Namespace> collections, Set<Namespace> ownershipOf) {
-            this.term = term;
-            this.view = view;
+        private Evaluation(WriteUnit unit, Set<Namespace> collections, Set<Namespace> ownershipOf) {
+            this.unit = unit;
+            view = unit.snapshot();
+            changes = unit.changes();
             this.collections = collections;
             this.ownershipOf = ownershipOf;
         }
@@ -164,14 +162,14 @@ public final class AtomicWrite {
             return view;
         }
 
-        /** The reading this proposal is made with; its cluster time will be at least that. */
+        /** Returns the hybrid clock's reading. The commit has at least this cluster time. */
         public long reading() {
-            return parts.proposer().reading();
+            return units.clockReading();
         }
 
         /** Applies the disk reserve to a large document whose content comes from a client. */
         public void checkDiskFor(RawDocument document) {
-            parts.proposer().checkDiskFor(document);
+            units.admission().checkDiskFor(document);
         }
 
         private Optional<CollectionEntry> find(Namespace namespace) {
@@ -181,7 +179,7 @@ public final class AtomicWrite {
             return made != null ? Optional.of(made) : view.catalog().find(namespace);
         }
 
-        /** A document by its {@code _id}, with what this evaluation has written. */
+        /** Finds a document by its {@code _id}, including this evaluation's own writes. */
         public Optional<RawDocument> get(Namespace namespace, BsonValue id) {
             return located(namespace, KeyString.of(id)).flatMap(Pending::document);
         }
@@ -196,29 +194,29 @@ public final class AtomicWrite {
                     .map(found -> new Pending(found.id(), Optional.of(found.document())));
         }
 
-        /** Stores a document in place of the one with its {@code _id}, if there is one. The collection is made if it is missing. */
+        /** Inserts a document, or replaces the one with its {@code _id}. Creates the collection if it is missing. */
         public void put(Namespace namespace, RawDocument document) {
             put(namespace, document, NewDocument.MAX_BYTES);
         }
 
         /** Stores a document under a size limit other than that for clients. */
         public void put(Namespace namespace, RawDocument document, int maxBytes) {
-            RawDocument prepared = NewDocument.prepare(document, maxBytes, parts.ids(), this::reading)
-                    .compact();
+            RawDocument prepared =
+                    NewDocument.prepare(document, maxBytes, ids, this::reading).compact();
             CollectionEntry entry = find(namespace).orElseGet(() -> create(namespace));
-            List<DocumentKeys> keys = parts.indexer().keys(entry, prepared);
+            List<DocumentKeys> keys = unit.keys(entry, prepared);
             KeyString id = keys.getFirst().keys().iterator().next();
             Optional<Pending> existing = located(namespace, id);
             UniqueCheck check = unique.computeIfAbsent(namespace, _ -> new UniqueCheck(view, entry));
             if (existing.isPresent() && existing.get().document().isPresent()) {
                 RecordId record = existing.get().id();
                 RawDocument before = existing.get().document().get();
-                List<DocumentKeys> keysBefore = parts.indexer().keys(entry, before);
+                List<DocumentKeys> keysBefore = unit.keys(entry, before);
                 check.take(record, keys, keysBefore);
                 changes.update(entry, record, before, prepared, keysBefore, keys, true);
                 remember(namespace, id, new Pending(record, Optional.of(prepared)));
             } else {
-                RecordId record = term.nextRecord(entry, prepared);
+                RecordId record = unit.primary().nextRecord(entry, prepared);
                 check.take(record, keys, List.of());
                 changes.insert(entry, record, prepared, keys, true);
                 remember(namespace, id, new Pending(record, Optional.of(prepared)));
@@ -238,7 +236,7 @@ public final class AtomicWrite {
             }
             CollectionEntry entry = find(namespace).orElseThrow();
             RawDocument before = existing.get().document().get();
-            List<DocumentKeys> keys = parts.indexer().keys(entry, before);
+            List<DocumentKeys> keys = unit.keys(entry, before);
             unique.computeIfAbsent(namespace, _ -> new UniqueCheck(view, entry))
                     .free(existing.get().id(), keys);
             changes.delete(entry, existing.get().id(), before, keys, true);
@@ -251,9 +249,9 @@ public final class AtomicWrite {
         }
 
         private CollectionEntry create(Namespace namespace) {
-            UUID uuid = parts.ids().uuid();
-            CollectionEntry entry =
-                    CollectionEntry.fresh(term.nextIdent(), term.nextIdent(), namespace, uuid, new BsonDocument());
+            UUID uuid = ids.uuid();
+            CollectionEntry entry = CollectionEntry.fresh(
+                    unit.primary().nextIdent(), unit.primary().nextIdent(), namespace, uuid, new BsonDocument());
             changes.catalog(new CatalogChange.Create(entry));
             changes.command(
                     namespace, Optional.of(uuid), new BsonDocument("create", new BsonString(namespace.collection())));
@@ -280,7 +278,7 @@ public final class AtomicWrite {
             changes.catalog(new CatalogChange.SetOwnership(owned(namespace).ident(), ownership));
         }
 
-        /** So many more documents are here and not owned; negative where they have become owned. */
+        /** Counts stored documents as orphans. A negative sum counts them as owned again. */
         public void disown(Namespace namespace, DocumentSum documents) {
             changes.disown(owned(namespace), documents);
         }
@@ -303,24 +301,24 @@ public final class AtomicWrite {
             changes.disown(source, totals.notOwned().negated());
         }
 
-        /** Takes a collection away with all its documents, if it is there. No change stream hears of it. */
+        /** Drops a collection if it exists, without a change event. */
         public void drop(Namespace namespace) {
             find(namespace).ifPresent(entry -> changes.catalog(new CatalogChange.Drop(entry.ident())));
         }
 
-        /** Whether oplog rows of a collection hold the document before. */
+        /** Sets whether a collection's oplog entries store pre-images. */
         public void setPreImages(Namespace namespace, boolean on) {
             changes.catalog(new CatalogChange.SetPreImages(owned(namespace).ident(), on));
         }
 
-        /** A row in the oplog that changes nothing. */
+        /** Adds the oplog entry of a DDL operation, without changing any data. */
         public void command(Namespace namespace, BsonDocument command) {
             changes.command(namespace, Optional.empty(), command);
         }
 
-        /** A row that says nothing but its time. */
+        /** Adds a no-op entry to the oplog. */
         public void noop(Namespace namespace, BsonDocument message) {
-            changes.noop(namespace, message);
+            changes.noop(namespace, Optional.empty(), message);
         }
     }
 
@@ -331,10 +329,10 @@ public final class AtomicWrite {
 
     /** Commits a no-op with a message in its oplog entry. */
     public void note(BsonDocument message, Operation operation) {
-        parts.proposer().checkDiskFor(RawDocument.of(message));
+        units.admission().checkDiskFor(RawDocument.of(message));
         run(List.of(), List.of(), operation, write -> {
             write.noop(new Namespace("admin", "noop"), message);
-            return null;
+            return true;
         });
     }
 }

@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.DiskState;
 import org.jspecify.annotations.NullMarked;
@@ -15,7 +16,13 @@ final class DiskDemand {
     private boolean deletesUserData;
     private boolean ofServer;
 
-    void addData(boolean metadata) {
+    static boolean isMetadata(CollectionEntry collection) {
+        String database = collection.namespace().database();
+        return database.equals("config") || database.equals("admin") || database.equals("local");
+    }
+
+    void addData(CollectionEntry collection) {
+        boolean metadata = isMetadata(collection);
         addsMetadata |= metadata;
         addsUserData |= !metadata;
     }

@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
 
@@ -34,11 +35,9 @@ public enum DocumentOwnership {
     }
 
     /** Lets a writer stay out of the locks that a critical section is draining. It must still call {@link #of} under its lock. */
-    public static boolean isBlocked(WriteParts parts, CollectionEntry known, Optional<byte[]> shardKey) {
+    public static boolean isBlocked(Catalog catalog, CollectionEntry known, Optional<byte[]> shardKey) {
         return shardKey.isPresent()
-                && parts.views()
-                        .catalog()
-                        .byIdent(known.ident())
+                && catalog.byIdent(known.ident())
                         .flatMap(CollectionEntry::ownership)
                         .filter(ownership -> ownership.blocks(shardKey.get()) && knowsKey(known, ownership))
                         .isPresent();

@@ -64,7 +64,7 @@ public final class FlowControl {
     }
 
     static long tickets(ChangeList changes) {
-        return Math.max(changes.records(), changes.bytes() >> 10);
+        return Math.max(changes.documents(), changes.bytes() >> 10);
     }
 
     /** Waits until the earlier writes have been paid for. Throws only if the operation is killed or times out. */

@@ -12,9 +12,10 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.Views;
 import org.jspecify.annotations.NullMarked;
 
-/** Limits what clients may do to the server's own collections. {@link WriteParts} applies it to every write. */
+/** Limits what clients may do to the server's own collections. {@link WriteChecks} applies it to every write. */
 @NullMarked
 public final class ReservedCollections {
     /** One record per session. */
@@ -36,14 +37,14 @@ public final class ReservedCollections {
     }
 
     /** Throws if a client's operation may not change a namespace in this way. */
-    static void check(WriteParts parts, Operation operation, Namespace namespace, Access access) {
+    static void check(Views views, PlacementGuard guard, Operation operation, Namespace namespace, Access access) {
         NamespaceKind kind = NamespaceKind.of(namespace);
         boolean misplaced =
                 namespace.database().equals("local") && !operation.database().equals("local");
         if ((kind == NamespaceKind.ORDINARY && !misplaced) || isInternal(operation)) {
             return;
         }
-        Catalog catalog = parts.views().catalog();
+        Catalog catalog = views.catalog();
         // Earlier releases stored collections under such names. They stay usable, so that they can be renamed.
         boolean stored = catalog.find(namespace).isPresent();
         if (misplaced && !stored) {
@@ -63,7 +64,7 @@ public final class ReservedCollections {
                         "Cannot write to %s: only the server changes it.%s",
                         namespace, namespace.equals(Catalog.SET_CONFIG) ? " Use replSetReconfig." : "");
             case IDENTITY -> harmless;
-            case SHARDING -> harmless || parts.guard().equals(PlacementGuard.OPEN);
+            case SHARDING -> harmless || guard.equals(PlacementGuard.OPEN);
             case SETTINGS -> access != Access.ALTER;
         };
         if (!allowed) {

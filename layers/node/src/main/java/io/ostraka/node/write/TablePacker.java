@@ -8,6 +8,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.storage.RecordNumbers;
 import io.ostraka.storage.RecordTable;
+import io.ostraka.storage.StoreFiles;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Turns a proposal's inserts into a table file that every member ingests; see decision 74. */
@@ -25,13 +27,17 @@ public final class TablePacker {
         return order == 0 ? one.id().compareTo(other.id()) : order;
     };
 
-    private TablePacker() {}
+    private final StoreFiles files;
+    private final IntSupplier format;
+
+    public TablePacker(StoreFiles files, IntSupplier format) {
+        this.files = files;
+        this.format = format;
+    }
 
     /** Returns whether documents of this total size are written as a table. */
-    public static boolean packs(WriteParts parts, long bytes) {
-        return bytes > 0
-                && bytes >= parts.views().files().minTableBytes()
-                && DataFormat.INGESTED_TABLES.isAllowedIn(parts.format().getAsInt());
+    public boolean packs(long bytes) {
+        return bytes > 0 && bytes >= files.minTableBytes() && DataFormat.INGESTED_TABLES.isAllowedIn(format.getAsInt());
     }
 
     /**
@@ -39,12 +45,12 @@ public final class TablePacker {
      *
      * @param changes not yet encoded, and so far only inserts into the collection, with evenly spaced ascending record numbers
      */
-    public static void pack(WriteParts parts, CollectionEntry collection, ChangeList changes) {
+    public void pack(CollectionEntry collection, ChangeList changes) {
         List<Change.PutRecord> puts = changes.soFar().stream()
                 .filter(Change.PutRecord.class::isInstance)
                 .map(Change.PutRecord.class::cast)
                 .toList();
-        if (!packs(parts, puts.stream().mapToLong(put -> put.document().size()).sum())) {
+        if (!packs(puts.stream().mapToLong(put -> put.document().size()).sum())) {
             return;
         }
         long first = puts.getFirst().id().number();
@@ -57,9 +63,7 @@ public final class TablePacker {
                     "a table holds evenly spaced record numbers of one collection");
             records.put(put.id(), put.document());
         }
-        parts.views()
-                .files()
-                .buildTable(collection.ident(), numbers, records)
+        files.buildTable(collection.ident(), numbers, records)
                 .ifPresent(table -> changes.replaceWithTable(around(table, changes.soFar())));
     }
 

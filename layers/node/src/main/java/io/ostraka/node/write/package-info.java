@@ -1,20 +1,22 @@
 /**
- * Evaluating writes, on the leader.
+ * Evaluates and commits writes on the primary.
  *
- * <p><b>Way through.</b> A write takes the present {@link io.ostraka.node.write.Term}, locks, opens a View, evaluates into
- * a {@link io.ostraka.node.write.ChangeList}, and gives it to the {@link io.ostraka.node.write.Proposer}, which lets go of
- * the locks when the fate is known. {@link io.ostraka.node.crud.Inserter} and {@link io.ostraka.node.crud.Editor} are
- * the clients' writes, {@link io.ostraka.node.collection.CollectionWriter} and {@link io.ostraka.node.index.IndexWriter} change
- * the catalog, {@link io.ostraka.node.session.SessionWriter} keeps what retryable writes answered,
- * {@link io.ostraka.node.transaction.Transactions} holds those of clients until they commit,
- * {@link io.ostraka.node.transaction.TransactionEnds} ends them, also in two phases,
- * {@link io.ostraka.node.write.AtomicWrite} is the server's own, {@link io.ostraka.node.migration.MigrationWriter} the
- * mover's.
+ * <p>Every write is a {@link io.ostraka.node.write.WriteUnit}. Its writer takes locks, checks the documents in the unit's snapshot,
+ * adds physical changes to its {@link io.ostraka.node.write.ChangeList} and commits. The commit appends the changes to the
+ * replicated log, and each member then applies them in {@code node.apply}.
  *
- * <p><b>Always.</b> What was found before a lock is read again under it. Ownership is looked at after the locks are
- * held: a write is applied before a range is blocked, or sees the block and waits without locks. Unique is a rule kept
- * here, not by the bytes, and documents this shard does not own do not count for it.
+ * <p>The writers are in other packages: {@code crud} for clients' documents, {@code collection} and {@code index} for DDL,
+ * {@code session} for retryable writes, {@code transaction}, and {@code migration}. The server writes its own metadata with
+ * {@link io.ostraka.node.write.AtomicWrite}.
  *
- * <p><b>Not here.</b> What update operators do ({@code query.update}) and how keys are made ({@code query.index}).
+ * <p>Each writer follows three rules:
+ *
+ * <ul>
+ *   <li>It reads a document again after locking it.
+ *   <li>It checks ownership while it holds its locks. A write therefore commits before a migration's critical section begins, or
+ *       sees that section and waits without locks.
+ *   <li>It checks unique keys with {@link io.ostraka.node.write.UniqueCheck}, because storage does not enforce them. Orphans do not
+ *       count.
+ * </ul>
  */
 package io.ostraka.node.write;

@@ -198,7 +198,7 @@ class LocalLogTest {
     }
 
     private LogEntry entry(Consumer<ChangeList> writes) {
-        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST);
+        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST, _ -> {});
         writes.accept(changes);
         position = position.next(1);
         long reading = position.index() * 100 + random.nextInt(100);

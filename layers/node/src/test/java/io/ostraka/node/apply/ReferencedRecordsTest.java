@@ -271,7 +271,7 @@ class ReferencedRecordsTest {
     }
 
     private void propose(Consumer<ChangeList> writes) {
-        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST);
+        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST, _ -> {});
         writes.accept(changes);
         position = position.next(1);
         batch.add(new LogEntry(position, 1, ProposalCodec.encode(new Proposal(0, changes.build()))));

@@ -33,8 +33,8 @@ class GarbageSurveyTest {
 
             Namespace dropped = new Namespace("test", "c1");
             int ident = test.member().views().catalog().get(dropped).ident();
-            test.member().collections().change(dropped, test.operation(), (_, _, changes) -> {
-                changes.catalog(new CatalogChange.Drop(ident));
+            test.member().collections().change(dropped, test.operation(), (unit, _) -> {
+                unit.changes().catalog(new CatalogChange.Drop(ident));
                 return true;
             });
             assertThat(survey(test)).anyMatch(garbage -> garbage.kind() == Garbage.Kind.DROPPED);
@@ -42,13 +42,14 @@ class GarbageSurveyTest {
     }
 
     private void create(TestMember test, Namespace namespace) {
-        test.member().collections().change(namespace, test.operation(), (term, _, changes) -> {
-            changes.catalog(new CatalogChange.Create(CollectionEntry.fresh(
-                    term.nextIdent(),
-                    term.nextIdent() | IndexStore.PADDED,
-                    namespace,
-                    new UUID(0, random.nextLong()),
-                    new BsonDocument())));
+        test.member().collections().change(namespace, test.operation(), (unit, _) -> {
+            unit.changes()
+                    .catalog(new CatalogChange.Create(CollectionEntry.fresh(
+                            unit.primary().nextIdent(),
+                            unit.primary().nextIdent() | IndexStore.PADDED,
+                            namespace,
+                            new UUID(0, random.nextLong()),
+                            new BsonDocument())));
             return true;
         });
         byte[] bytes = new byte[1 << 20];

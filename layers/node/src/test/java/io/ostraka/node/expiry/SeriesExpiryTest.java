@@ -9,10 +9,10 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
@@ -42,7 +42,10 @@ class SeriesExpiryTest {
     void open(@TempDir Path directory) {
         test = new TestMember(directory);
         monitor = new TtlMonitor(
-                test.member().parts(),
+                test.member().writeUnits(),
+                test.member().views(),
+                PlacementGuard.OPEN,
+                test.member().background(),
                 test.member().editor(),
                 () -> new RunContext(0, new BsonTimestamp(), () -> {}, new Random(0), NO_TABLE_SCAN),
                 new TtlSchedule(TtlSchedule.PAUSE),
@@ -79,15 +82,19 @@ class SeriesExpiryTest {
     }
 
     private void seal() {
-        new SeriesSealer(test.member().parts(), test.member().views().catalog().get(SERIES), test.operation())
-                .runThoroughly();
+        new SeriesSealer(
+                        test.member().writeUnits(),
+                        PlacementGuard.OPEN,
+                        test.member().views().catalog().get(SERIES),
+                        test.operation())
+                .runThoroughly(test.member().background());
     }
 
     private void assertRemaining(long count) {
         try (View view = test.member().view()) {
             CollectionEntry series = view.catalog().get(SERIES);
             assertThat(view.totals(series).documents()).isEqualTo(count);
-            assertThat(new Validation(view, series, test.member().parts().indexer(), test.operation())
+            assertThat(new Validation(view, series, test.member().writeUnits().indexer(), test.operation())
                             .run()
                             .errors())
                     .isEmpty();
@@ -126,11 +133,12 @@ class SeriesExpiryTest {
     @Test
     void anUnconvertedSeriesExpiresDespiteNotablescan() {
         create(", expireAfterSeconds: 1");
-        WriteParts parts = test.member().parts();
-        ChangeList changes = parts.changes();
-        changes.catalog(
-                new CatalogChange.SetOrder(parts.views().catalog().get(SERIES).ident(), Optional.empty()));
-        parts.proposer().propose(parts.terms().current().locks().begin(), changes, test.operation());
+        try (WriteUnit unit = test.member().writeUnits().begin()) {
+            unit.changes()
+                    .catalog(new CatalogChange.SetOrder(
+                            unit.catalog().get(SERIES).ident(), Optional.empty()));
+            unit.commit(test.operation());
+        }
         insert(1, 0, 3);
         insert(1, FUTURE, 2);
 

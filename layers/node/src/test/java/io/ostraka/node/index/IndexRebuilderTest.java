@@ -46,19 +46,21 @@ class IndexRebuilderTest {
                             test.operation());
             test.insert(USERS, "{_id: 'a', t: 'green teas'}", "{_id: 'b', t: 'coffee'}");
             // Empty indexes stand in for keys that the current libraries would not find.
-            test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
+            test.member().collections().change(USERS, test.operation(), (unit, existing) -> {
                 for (IndexEntry index : existing.orElseThrow().indexes()) {
-                    changes.catalog(new CatalogChange.DropIndex(existing.get().ident(), index.ident()));
-                    changes.catalog(new CatalogChange.PutIndex(
-                            existing.get().ident(),
-                            new IndexEntry(
-                                    term.nextIdent(),
-                                    index.definition(),
-                                    index.state(),
-                                    0,
-                                    "1.0",
-                                    RecordId.START,
-                                    Optional.empty())));
+                    unit.changes()
+                            .catalog(new CatalogChange.DropIndex(existing.get().ident(), index.ident()));
+                    unit.changes()
+                            .catalog(new CatalogChange.PutIndex(
+                                    existing.get().ident(),
+                                    new IndexEntry(
+                                            unit.primary().nextIdent(),
+                                            index.definition(),
+                                            index.state(),
+                                            0,
+                                            "1.0",
+                                            RecordId.START,
+                                            Optional.empty())));
                 }
                 return true;
             });
@@ -74,7 +76,7 @@ class IndexRebuilderTest {
                 Validation validation = new Validation(
                                 view,
                                 view.catalog().get(USERS),
-                                test.member().parts().indexer(),
+                                test.member().writeUnits().indexer(),
                                 test.operation())
                         .run();
                 assertThat(validation.errors()).isEmpty();
@@ -87,12 +89,14 @@ class IndexRebuilderTest {
     void aResumedBuildSurvivesTheFailureOfAnother(@TempDir Path directory) {
         try (TestMember test = new TestMember(directory)) {
             test.insert(USERS, "{a: 1, b: 1}", "{a: 1, b: [2, 3]}");
-            test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
+            test.member().collections().change(USERS, test.operation(), (unit, existing) -> {
                 for (String spec : List.of("{key: {a: 1}, name: 'a', unique: true}", "{key: {b: 1}, name: 'b'}")) {
                     IndexDefinition definition = IndexDefinition.parse(TestMember.document(spec));
-                    changes.catalog(new CatalogChange.PutIndex(
-                            existing.orElseThrow().ident(),
-                            new IndexEntry(term.nextIdent(), definition, IndexEntry.State.BUILDING, 0)));
+                    unit.changes()
+                            .catalog(new CatalogChange.PutIndex(
+                                    existing.orElseThrow().ident(),
+                                    new IndexEntry(
+                                            unit.primary().nextIdent(), definition, IndexEntry.State.BUILDING, 0)));
                 }
                 return true;
             });
@@ -103,7 +107,7 @@ class IndexRebuilderTest {
                 Validation found = new Validation(
                                 view,
                                 view.catalog().get(USERS),
-                                test.member().parts().indexer(),
+                                test.member().writeUnits().indexer(),
                                 test.operation())
                         .run();
                 assertThat(found.errors()).isEmpty();
@@ -116,17 +120,19 @@ class IndexRebuilderTest {
     void anInterruptedBuildResumesAtItsRecordedPosition(@TempDir Path directory) {
         try (TestMember test = new TestMember(directory)) {
             test.insert(USERS, "{a: 1}", "{a: 2}", "{a: 3}");
-            test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
+            test.member().collections().change(USERS, test.operation(), (unit, existing) -> {
                 IndexEntry index = new IndexEntry(
-                        term.nextIdent(),
+                        unit.primary().nextIdent(),
                         IndexDefinition.parse(TestMember.document("{key: {a: 1}, name: 'a'}")),
                         IndexEntry.State.BUILDING,
                         0);
-                changes.catalog(
-                        new CatalogChange.PutIndex(existing.orElseThrow().ident(), index));
+                unit.changes()
+                        .catalog(new CatalogChange.PutIndex(
+                                existing.orElseThrow().ident(), index));
                 // The first record's entry is left out, which shows whether the build scans it again.
-                changes.catalog(
-                        new CatalogChange.AddMultikey(existing.get().ident(), index.ident(), 0, RecordId.of(1)));
+                unit.changes()
+                        .catalog(new CatalogChange.AddMultikey(
+                                existing.get().ident(), index.ident(), 0, RecordId.of(1)));
                 return true;
             });
             test.reopen();

@@ -39,7 +39,7 @@ class LockTest {
     @BeforeEach
     void open() {
         test = new TestMember(folder.resolve("data"));
-        tables = test.member().term().locks();
+        tables = test.member().writeUnits().primary().locks();
     }
 
     @AfterEach

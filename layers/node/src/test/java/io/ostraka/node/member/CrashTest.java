@@ -54,7 +54,7 @@ class CrashTest {
                 assertThat(groups.keySet()).containsAll(acknowledged);
                 assertThat(groups.values()).as("a batch is there as a whole").allMatch(size -> size == 7);
                 Validation found =
-                        new Validation(view, users, test.member().parts().indexer(), test.operation()).run();
+                        new Validation(view, users, test.member().writeUnits().indexer(), test.operation()).run();
                 assertThat(found.errors()).isEmpty();
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.node.expiry.TtlMonitor;
 import io.ostraka.node.expiry.TtlSchedule;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
@@ -32,7 +33,10 @@ class DocumentExpiryTest {
 
     private static TtlMonitor monitor(TestMember test) {
         return new TtlMonitor(
-                test.member().parts(),
+                test.member().writeUnits(),
+                test.member().views(),
+                PlacementGuard.OPEN,
+                test.member().background(),
                 test.member().editor(),
                 () -> test.member().context(() -> {}),
                 new TtlSchedule(TtlSchedule.PAUSE),

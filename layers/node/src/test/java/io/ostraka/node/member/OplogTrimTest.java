@@ -43,7 +43,9 @@ class OplogTrimTest {
             Operation operation = test.member().internal("trim", Deadline.never(Clock.SYSTEM));
             AtomicLong retention = new AtomicLong(3_600_000);
             OplogTruncator trim = new OplogTruncator(
-                    test.member().parts(),
+                    test.member().writeUnits(),
+                    test.member().views(),
+                    test.member().settings().clock(),
                     () -> new OplogTruncator.Limits(2_000_000, 500_000, retention.get()),
                     () -> followed,
                     operation);

@@ -135,7 +135,7 @@ class OwnershipTest {
             assertThat(new Validation(
                                     view,
                                     view.catalog().get(USERS),
-                                    test.member().parts().indexer(),
+                                    test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
                             .errors())
@@ -316,7 +316,7 @@ class OwnershipTest {
         test.insert(USERS, "{_id: 1, x: 5}", "{_id: 2, x: 50}");
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
         int collection = test.member().views().catalog().get(USERS).ident();
-        test.member().term().locks().drain(collection, range(0, 10), test.operation());
+        test.member().writeUnits().primary().locks().drain(collection, range(0, 10), test.operation());
         assertThat(test.insert(USERS, "{_id: 3, x: 51}").inserted())
                 .as("outside of the range")
                 .isEqualTo(1);
@@ -394,7 +394,7 @@ class OwnershipTest {
                     .first(view, collection)
                     .orElseThrow()
                     .id();
-            LockSet locks = test.member().term().locks().begin();
+            LockSet locks = test.member().writeUnits().primary().locks().begin();
             locks.document(collection.ident(), id, Optional.empty(), test.operation());
             return locks;
         }
@@ -467,7 +467,7 @@ class OwnershipTest {
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
         int collection = test.member().views().catalog().get(USERS).ident();
         CompletableFuture<Void> drained = CompletableFuture.runAsync(
-                () -> test.member().term().locks().drain(collection, range(0, 10), test.operation()));
+                () -> test.member().writeUnits().primary().locks().drain(collection, range(0, 10), test.operation()));
         goOn.complete(null);
         assertThat(many.get(30, TimeUnit.SECONDS)).isEqualTo(2);
         drained.get(30, TimeUnit.SECONDS);
@@ -527,10 +527,10 @@ class OwnershipTest {
         inside.get(30, TimeUnit.SECONDS);
         int collection = test.member().views().catalog().get(USERS).ident();
         Operation brief = test.member().internal("test", io.ostraka.core.operation.Deadline.in(Clock.SYSTEM, 50));
-        assertThatThrownBy(() -> test.member().term().locks().drain(collection, range(80, 90), brief))
+        assertThatThrownBy(() -> test.member().writeUnits().primary().locks().drain(collection, range(80, 90), brief))
                 .isInstanceOf(CommandException.class);
         goOn.complete(null);
         assertThat(many.get(30, TimeUnit.SECONDS)).isEqualTo(1);
-        test.member().term().locks().drain(collection, range(80, 90), test.operation());
+        test.member().writeUnits().primary().locks().drain(collection, range(80, 90), test.operation());
     }
 }

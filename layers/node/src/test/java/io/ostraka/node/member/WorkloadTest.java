@@ -85,7 +85,8 @@ class WorkloadTest {
     private static void validate(TestMember test) {
         try (View view = test.member().view()) {
             CollectionEntry users = view.catalog().get(USERS);
-            Validation found = new Validation(view, users, test.member().parts().indexer(), test.operation()).run();
+            Validation found =
+                    new Validation(view, users, test.member().writeUnits().indexer(), test.operation()).run();
             assertThat(found.errors()).isEmpty();
         }
     }

@@ -148,7 +148,7 @@ class OrphanPurgeTest {
             assertThat(new Validation(
                                     view,
                                     view.catalog().get(USERS),
-                                    test.member().parts().indexer(),
+                                    test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
                             .errors())
@@ -186,7 +186,7 @@ class OrphanPurgeTest {
     void aLockedRecordSurvivesAndAStaleScanDeletesNothingTwice() {
         donate(2);
         try (OrphanScan scan = scan(MOVED)) {
-            try (LockSet locks = test.member().term().locks().begin()) {
+            try (LockSet locks = test.member().writeUnits().primary().locks().begin()) {
                 locks.document(collection.ident(), orphans.get(30), Optional.empty(), test.operation());
                 assertThat(purge(scan.peek(100), Optional.of(scan))).isEqualTo(69);
             }

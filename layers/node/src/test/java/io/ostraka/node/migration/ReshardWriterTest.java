@@ -55,9 +55,9 @@ class ReshardWriterTest {
     }
 
     private ReshardWriter writer(int donor) {
-        return new ReshardWriter(
-                test.member().parts(),
-                new ReshardWriter.Stream(TestMember.USERS, Optional.empty(), donor, 3, Optional.empty()));
+        return test.member()
+                .mover()
+                .resharding(new ReshardWriter.Stream(TestMember.USERS, Optional.empty(), donor, 3, Optional.empty()));
     }
 
     private static RawDocument document(int id, int key) {

@@ -11,10 +11,10 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.SeriesCursor;
@@ -48,8 +48,8 @@ class SeriesSealerTest {
 
     private static boolean commitOneStep(TestMember test) {
         Views views = test.member().views();
-        SeriesSealer pass =
-                new SeriesSealer(test.member().parts(), views.catalog().get(SERIES), test.operation());
+        SeriesSealer pass = new SeriesSealer(
+                test.member().writeUnits(), PlacementGuard.OPEN, views.catalog().get(SERIES), test.operation());
         for (long before = views.time(); views.time() == before; ) {
             if (!pass.step()) {
                 return false;
@@ -72,11 +72,12 @@ class SeriesSealerTest {
                                         TestMember.document("{key: {m: 1, t: 1}, name: 'series'}"))),
                                 Optional.empty()),
                         test.operation());
-        WriteParts parts = test.member().parts();
-        ChangeList changes = parts.changes();
-        changes.catalog(
-                new CatalogChange.SetOrder(parts.views().catalog().get(SERIES).ident(), Optional.empty()));
-        parts.proposer().propose(parts.terms().current().locks().begin(), changes, test.operation());
+        try (WriteUnit unit = test.member().writeUnits().begin()) {
+            unit.changes()
+                    .catalog(new CatalogChange.SetOrder(
+                            unit.catalog().get(SERIES).ident(), Optional.empty()));
+            unit.commit(test.operation());
+        }
         insert(test, 900);
     }
 
@@ -100,7 +101,7 @@ class SeriesSealerTest {
             assertThat(new Validation(
                                     view,
                                     view.catalog().get(SERIES),
-                                    test.member().parts().indexer(),
+                                    test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
                             .errors())

@@ -2,7 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.replication.Fate;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ProposalQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ final class BatchSubmitter implements Runnable {
                                 .toList(),
                         batch.stream()
                                 .map(pending -> new Fates.Waiter(
-                                        pending.fate(), pending.proposals().size()))
+                                        pending.outcome(), pending.proposals().size()))
                                 .toList(),
                         batch.stream()
                                 .mapToLong(ProposalQueue.Pending::growthBytes)
@@ -71,7 +71,7 @@ final class BatchSubmitter implements Runnable {
     private boolean rejectIfTermEnded(ProposalQueue.Pending pending) {
         boolean ended = pending.under().isOver();
         if (ended) {
-            pending.fate().complete(new Fate.Refused(notPrimary.get()));
+            pending.outcome().complete(new ProposalOutcome.Refused(notPrimary.get()));
         }
         return ended;
     }

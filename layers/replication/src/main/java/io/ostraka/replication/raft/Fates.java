@@ -3,8 +3,8 @@ package io.ostraka.replication.raft;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.ProposalOutcome;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The batches this member has submitted and that have no fate yet. Entries of the log are in order of their terms, so
+ * The batches this member has submitted and that have no outcome yet. Entries of the log are in order of their terms, so
  * one that has not come when an entry of a later term is applied will never come.
  */
 final class Fates {
     /** The waiter for consecutive proposals of a batch. */
-    record Waiter(CompletableFuture<Fate> fate, int proposals) {}
+    record Waiter(CompletableFuture<ProposalOutcome> outcome, int proposals) {}
 
     private record Waiting(long term, List<Waiter> waiters) {
-        List<CompletableFuture<Fate>> proposals() {
-            return waiters.stream().map(Waiter::fate).toList();
+        List<CompletableFuture<ProposalOutcome>> proposals() {
+            return waiters.stream().map(Waiter::outcome).toList();
         }
     }
 
@@ -41,21 +41,21 @@ final class Fates {
         int from = 0;
         for (Waiter waiter : remove(batch)) {
             int to = from + waiter.proposals();
-            waiter.fate().complete(new Fate.Applied(position, results.subList(from, to)));
+            waiter.outcome().complete(new ProposalOutcome.Applied(position, results.subList(from, to)));
             from = to;
         }
     }
 
     void voided(RaftEntry.Batch batch) {
-        end(batch, new Fate.Void());
+        end(batch, new ProposalOutcome.Discarded());
     }
 
     void refused(RaftEntry.Batch batch, CommandException reason) {
-        end(batch, new Fate.Refused(reason));
+        end(batch, new ProposalOutcome.Refused(reason));
     }
 
-    private void end(RaftEntry.Batch batch, Fate fate) {
-        remove(batch).forEach(waiter -> waiter.fate().complete(fate));
+    private void end(RaftEntry.Batch batch, ProposalOutcome outcome) {
+        remove(batch).forEach(waiter -> waiter.outcome().complete(outcome));
     }
 
     private synchronized List<Waiter> remove(RaftEntry.Batch batch) {
@@ -65,7 +65,7 @@ final class Fates {
 
     /** An entry of this term was applied: what waits of earlier ones is void. */
     void reached(long term) {
-        List<CompletableFuture<Fate>> ended = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> ended = new ArrayList<>();
         synchronized (this) {
             if (term <= reached) {
                 return;
@@ -79,7 +79,7 @@ final class Fates {
                 }
             }
         }
-        ended.forEach(proposal -> proposal.complete(new Fate.Void()));
+        ended.forEach(proposal -> proposal.complete(new ProposalOutcome.Discarded()));
     }
 
     /** Nobody here can tell any more: the state was replaced, or this member stops. */

@@ -1,8 +1,8 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
+import io.ostraka.replication.ProposalOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -77,9 +77,9 @@ final class PrimaryRole {
             }
             pending = next;
         }
-        CompletableFuture<Fate> applied = new CompletableFuture<>();
-        var _ = applied.thenAccept(fate -> {
-            if (fate instanceof Fate.Applied && confirm(next)) {
+        CompletableFuture<ProposalOutcome> applied = new CompletableFuture<>();
+        var _ = applied.thenAccept(outcome -> {
+            if (outcome instanceof ProposalOutcome.Applied && confirm(next)) {
                 LogEvent.log(
                         LOG.atInfo(),
                         20_000_030,

@@ -10,9 +10,9 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ProposalQueue;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicatedState;
@@ -290,12 +290,12 @@ public final class RaftGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership under, List<byte[]> proposals) {
         return propose(under, proposals, 0);
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
         ProposalQueue.Pending pending =
                 new ProposalQueue.Pending(under, proposals, appliedBytes, new CompletableFuture<>());
         if (pending.bytes() > settings.limits().proposalBytes()) {
@@ -316,7 +316,7 @@ public final class RaftGroup implements ReplicaGroup {
             }
             queue.add(pending);
         }
-        return pending.fate();
+        return pending.outcome();
     }
 
     private CommandException refusal() {
@@ -325,8 +325,8 @@ public final class RaftGroup implements ReplicaGroup {
                 : NOT_WRITABLE_PRIMARY.because("not primary");
     }
 
-    private static CompletableFuture<Fate> refused(CommandException reason) {
-        return CompletableFuture.completedFuture(new Fate.Refused(reason));
+    private static CompletableFuture<ProposalOutcome> refused(CommandException reason) {
+        return CompletableFuture.completedFuture(new ProposalOutcome.Refused(reason));
     }
 
     @Override

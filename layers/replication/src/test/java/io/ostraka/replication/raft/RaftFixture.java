@@ -8,8 +8,8 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ReplicationLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -168,7 +168,7 @@ abstract class RaftFixture {
         assertThat(leader.group
                         .propose(leadership(leader), text.getBytes(UTF_8))
                         .get(PATIENCE_SECONDS, TimeUnit.SECONDS))
-                .isInstanceOf(Fate.Applied.class);
+                .isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     List<Node> three() throws InterruptedException {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.file.Directories;
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.ProposalOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,14 +37,15 @@ class RaftGroupTest extends RaftFixture {
     void whatIsAppliedOnTheLeaderIsAppliedEverywhere() throws Exception {
         List<Node> all = three();
         Node leader = leader(all);
-        List<CompletableFuture<Fate>> fates = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> fates = new ArrayList<>();
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             texts.add("write " + i);
             fates.add(leader.group.propose(leadership(leader), texts.getLast().getBytes(UTF_8)));
         }
         for (int i = 0; i < fates.size(); i++) {
-            Fate.Applied applied = (Fate.Applied) fates.get(i).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            ProposalOutcome.Applied applied =
+                    (ProposalOutcome.Applied) fates.get(i).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             assertThat(applied.results()).containsExactly((long) texts.get(i).length());
         }
         until(() -> all.stream().allMatch(node -> node.state.texts().size() == 1000));
@@ -140,7 +141,8 @@ class RaftGroupTest extends RaftFixture {
         String large = "x".repeat(5 << 20);
         write(survivor, large);
         cut.add(survivor.id);
-        CompletableFuture<Fate> tail = survivor.group.propose(leadership(survivor), "uncommitted".getBytes(UTF_8));
+        CompletableFuture<ProposalOutcome> tail =
+                survivor.group.propose(leadership(survivor), "uncommitted".getBytes(UTF_8));
         until(() -> survivor.group.leadership().isEmpty());
         assertThat(tail).isNotDone();
         survivor.stop();
@@ -174,7 +176,7 @@ class RaftGroupTest extends RaftFixture {
         Node first = leader(all);
         write(first, "before");
         cut.add(first.id);
-        CompletableFuture<Fate> lost = first.group.propose(leadership(first), "lost".getBytes(UTF_8));
+        CompletableFuture<ProposalOutcome> lost = first.group.propose(leadership(first), "lost".getBytes(UTF_8));
         Node second = leader(all.stream().filter(node -> node != first).toList());
         write(second, "after");
         until(() -> first.group.leadership().isEmpty());
@@ -182,7 +184,7 @@ class RaftGroupTest extends RaftFixture {
                 .as("it may still be in the log of a majority, for all this member knows")
                 .isNotDone();
         cut.clear();
-        assertThat(lost.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(new Fate.Void());
+        assertThat(lost.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(new ProposalOutcome.Discarded());
         until(() -> first.state.texts().equals(List.of("before", "after")));
     }
 
@@ -375,12 +377,12 @@ class RaftGroupTest extends RaftFixture {
         Node away = all.stream().filter(node -> node != leader).findFirst().orElseThrow();
         away.stop();
         for (int i = 0; i < 15; i++) {
-            List<CompletableFuture<Fate>> fates = new ArrayList<>();
+            List<CompletableFuture<ProposalOutcome>> fates = new ArrayList<>();
             for (int j = 0; j < 20; j++) {
                 fates.add(leader.group.propose(leadership(leader), ("x".repeat(60_000) + i + "," + j).getBytes(UTF_8)));
             }
-            for (CompletableFuture<Fate> fate : fates) {
-                assertThat(fate.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(Fate.Applied.class);
+            for (CompletableFuture<ProposalOutcome> outcome : fates) {
+                assertThat(outcome.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ProposalOutcome.Applied.class);
             }
         }
         leader.group.log().truncate();

@@ -3,7 +3,7 @@ package io.ostraka.replication.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.replication.Fate;
+import io.ostraka.replication.ProposalOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -206,9 +206,9 @@ class RaftRacesTest extends RaftFixture {
             }
             throw new IllegalStateException("The disk has failed");
         });
-        CompletableFuture<Fate> fate = only.group.propose(leadership(only), "committed".getBytes(UTF_8));
+        CompletableFuture<ProposalOutcome> outcome = only.group.propose(leadership(only), "committed".getBytes(UTF_8));
         until(() -> closer.getState() == Thread.State.TERMINATED);
-        assertThat(fate).isCompletedExceptionally();
+        assertThat(outcome).isCompletedExceptionally();
         only.reopen();
         until(() -> only.state.texts().equals(List.of("committed")));
     }

@@ -8,7 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.DivergentKeys;
-import io.ostraka.node.write.Term;
+import io.ostraka.node.write.PrimaryState;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
@@ -30,7 +30,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
     boolean needsScan(CollectionEntry collection, ShardKey key) {
         return !key.placesByBytes()
                 && (maySeparate(plan.min(), key) || maySeparate(plan.max(), key))
-                && parts.writes().terms().current().divergentKeys().mayExist(collection, key);
+                && parts.units().primary().divergentKeys().mayExist(collection, key);
     }
 
     private static boolean maySeparate(BsonDocument bound, ShardKey key) {
@@ -53,10 +53,10 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
 
     /** Checks every owned document. {@code checkRunning} throws once the migration has ended. */
     void scan(CollectionEntry collection, ShardKey key, Runnable checkRunning) {
-        Term term = parts.writes().terms().current();
-        DivergentKeys known = term.divergentKeys();
+        PrimaryState primary = parts.units().primary();
+        DivergentKeys known = primary.divergentKeys();
         // Neither this scan nor this term's writers see the documents of an inherited transaction.
-        boolean complete = !term.prepared().hasInherited();
+        boolean complete = !primary.prepared().hasInherited();
         CloneLimit limit = new CloneLimit();
         RecordId after = RecordId.START;
         while (true) {

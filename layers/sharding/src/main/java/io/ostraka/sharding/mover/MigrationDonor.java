@@ -235,7 +235,7 @@ final class MigrationDonor {
     /** Fixes T0: from here on the oplog holds whatever pages may miss. */
     private BsonDocument begin() {
         parts.deleter().finish(plan.uuid(), range);
-        return new AtomicWrite(parts.writes())
+        return parts.atomicWrite()
                 .run(
                         List.of(MoveRows.DONATIONS),
                         List.of(plan.namespace()),
@@ -548,7 +548,7 @@ final class MigrationDonor {
                     .find(plan.uuid())
                     .map(CollectionEntry::namespace)
                     .orElse(plan.namespace());
-            done = new AtomicWrite(parts.writes())
+            done = parts.atomicWrite()
                     .run(
                             List.of(MoveRows.DONATIONS),
                             List.of(name),
@@ -640,10 +640,9 @@ final class MigrationDonor {
     }
 
     private void forget() {
-        new AtomicWrite(parts.writes())
-                .run(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
-                    boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
-                    return null;
-                });
+        parts.atomicWrite().run(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
+            boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
+            return null;
+        });
     }
 }

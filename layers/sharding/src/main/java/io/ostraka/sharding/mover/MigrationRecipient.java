@@ -16,12 +16,9 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.node.write.TablePacker;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
@@ -116,25 +113,23 @@ final class MigrationRecipient extends CopyStream {
 
     /** Drops a view or empty collection that a failed {@code movePrimary} or {@code shardCollection} left under this name. */
     private void dropLeftover(Operation operation) {
-        Optional<UUID> leftover = parts.writes()
-                .views()
+        Optional<UUID> leftover = parts.views()
                 .catalog()
                 .find(namespace())
                 .map(CollectionEntry::uuid)
                 .filter(uuid -> !uuid.equals(request.plan.uuid()));
         // The refresh comes second, so that it rules out a newer collection of this name.
         if (leftover.isPresent() && isOf(parts.refresher().refresh(namespace(), operation), request.plan.uuid())) {
-            var _ = new AtomicWrite(parts.writes().unseenWrites())
-                    .run(List.of(namespace()), List.of(), operation, evaluation -> {
-                        evaluation
-                                .view()
-                                .find(namespace())
-                                .filter(entry -> entry.uuid().equals(leftover.get())
-                                        && entry.ownership().isEmpty()
-                                        && evaluation.view().totals(entry).documents() == 0)
-                                .ifPresent(_ -> evaluation.drop(namespace()));
-                        return true;
-                    });
+            var _ = parts.atomicWrite().fromMigrate().run(List.of(namespace()), List.of(), operation, evaluation -> {
+                evaluation
+                        .view()
+                        .find(namespace())
+                        .filter(entry -> entry.uuid().equals(leftover.get())
+                                && entry.ownership().isEmpty()
+                                && evaluation.view().totals(entry).documents() == 0)
+                        .ifPresent(_ -> evaluation.drop(namespace()));
+                return true;
+            });
         }
     }
 
@@ -150,19 +145,18 @@ final class MigrationRecipient extends CopyStream {
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 Optional.of(request.plan.uuid()), request.options, request.indexes, initialOwnership(operation));
         boolean made = !joins
-                && new CollectionWriter(parts.writes().unseenWrites())
+                && parts.collections()
+                        .fromMigrate()
                         .createAlike(namespace(), definition, Optional.of(request.key), operation);
         if (!made && !request.indexes.isEmpty()) {
-            var ignored =
-                    new IndexWriter(parts.writes().unseenWrites()).create(namespace(), request.indexes, operation);
+            var ignored = parts.indexes().fromMigrate().create(namespace(), request.indexes, operation);
         }
         KnownPlacement placement = parts.refresher().refresh(namespace(), operation);
         if (!isOf(placement, request.plan.uuid())) {
             // Dropped since the move was planned, and this shard may have been told already: what is made now would
             // stay.
-            boolean unused = made
-                    && new CollectionWriter(parts.writes().unseenWrites())
-                            .drop(namespace(), request.plan.uuid(), operation);
+            boolean unused =
+                    made && parts.collections().fromMigrate().drop(namespace(), request.plan.uuid(), operation);
             throw NAMESPACE_NOT_FOUND.because(
                     "'%s' was dropped or recreated after the migration was planned", namespace());
         }
@@ -170,7 +164,7 @@ final class MigrationRecipient extends CopyStream {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Orphaned documents in the range are locked by another operation or transaction. Retry the migration.");
         }
-        row = new AtomicWrite(parts.writes()).run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+        row = parts.atomicWrite().run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
             Optional<BsonDocument> stored = StoredRows.get(evaluation.view(), MoveRows.RECEIPTS, id());
             if (stored.isPresent()) {
                 return stored.get();
@@ -325,7 +319,7 @@ final class MigrationRecipient extends CopyStream {
         awaitSearchIndexes(namespace());
         long now = parts.clock().nanos();
         List<List<RawDocument>> pieces =
-                buffer.split(batch.documents(), parts.writes().proposer().bulkFactor());
+                buffer.split(batch.documents(), parts.units().bulkFactor());
         CopyPosition before = buffered.orElseGet(
                 () -> CopyPosition.in(inFlight.map(InFlight::row).orElse(row)));
         for (List<RawDocument> piece : pieces.subList(0, pieces.size() - 1)) {
@@ -348,7 +342,7 @@ final class MigrationRecipient extends CopyStream {
         buffered = Optional.empty();
         BsonDocument next = position.putInto(MigrationRecipientState.PULLING.applyTo(row));
         // A small last batch shares its proposal with the position.
-        boolean separate = position.cloned() ? TablePacker.packs(parts.writes(), buffer.bytes()) : buffer.bytes() > 0;
+        boolean separate = position.cloned() ? parts.documents().packs(buffer.bytes()) : buffer.bytes() > 0;
         List<MigrationWriter.Cloned> cloned = buffer.take();
         boolean submitted = separate && submit(cloned, next);
         if (!submitted || position.cloned() || ++batchesSinceStored >= BATCHES_PER_POSITION) {
@@ -365,7 +359,7 @@ final class MigrationRecipient extends CopyStream {
     }
 
     private boolean submit(List<MigrationWriter.Cloned> cloned, BsonDocument next) {
-        Optional<MigrationWriter.Pending> batch = new MigrationWriter(parts.writes())
+        Optional<MigrationWriter.Pending> batch = parts.documents()
                 .submit(target(), cloned, inFlight.map(InFlight::batch), this::awaitInFlight, parts.batchWrite());
         batch.ifPresent(each -> inFlight = Optional.of(new InFlight(each, next)));
         return batch.isPresent();
@@ -395,7 +389,7 @@ final class MigrationRecipient extends CopyStream {
     private void apply(List<CopiedChange> changes, BsonDocument next) {
         List<CopiedChange> remaining = changes;
         do {
-            MigrationWriter.Applied written = new MigrationWriter(parts.writes())
+            MigrationWriter.Applied written = parts.documents()
                     .apply(
                             target(),
                             remaining,
@@ -426,11 +420,10 @@ final class MigrationRecipient extends CopyStream {
     /** Everything is here and writers are blocked: from now on the donor may hand over. */
     private void markDrained() {
         BsonDocument next = documents.putInto(MigrationRecipientState.DRAINED.applyTo(row));
-        new AtomicWrite(parts.writes())
-                .run(List.of(MoveRows.RECEIPTS), List.of(), parts.operation("receive"), evaluation -> {
-                    evaluation.put(MoveRows.RECEIPTS, next);
-                    return null;
-                });
+        parts.atomicWrite().run(List.of(MoveRows.RECEIPTS), List.of(), parts.operation("receive"), evaluation -> {
+            evaluation.put(MoveRows.RECEIPTS, next);
+            return null;
+        });
         row = next;
         drainedNanos = parts.clock().nanos();
     }

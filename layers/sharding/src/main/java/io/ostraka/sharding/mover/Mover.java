@@ -14,7 +14,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationReplies.MoveRangeReply;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
@@ -86,8 +85,8 @@ public final class Mover implements AutoCloseable {
 
     /** Returns how many migrations this shard can take part in now, up to the configured number. */
     public int capacity(int configured) {
-        boolean allowed = DataFormat.CONCURRENT_MIGRATIONS.isAllowedIn(
-                parts.writes().format().getAsInt());
+        boolean allowed =
+                DataFormat.CONCURRENT_MIGRATIONS.isAllowedIn(parts.units().format());
         return allowed && !parts.background().isYielding() ? configured : 1;
     }
 
@@ -339,7 +338,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private void forget(UUID plan, Operation operation) {
-        new AtomicWrite(parts.writes()).run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+        parts.atomicWrite().run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
             boolean ignored = evaluation.delete(MoveRows.RECEIPTS, new BsonBinary(plan));
             return null;
         });

@@ -7,11 +7,17 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.migration.MigrationWriter;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
@@ -27,7 +33,15 @@ import org.bson.BsonDocument;
  *     jobs of its own
  */
 public record MoverParts(
-        WriteParts writes,
+        Views views,
+        WriteUnits units,
+        AtomicWrite atomicWrite,
+        CollectionWriter collections,
+        IndexWriter indexes,
+        SessionWriter sessions,
+        MigrationWriter documents,
+        BackgroundScheduler background,
+        Ids ids,
         Transactions transactions,
         Supplier<String> address,
         Supplier<Volume> disk,
@@ -81,16 +95,8 @@ public record MoverParts(
         return config.call(command, operation(command.getFirstKey()).deadline());
     }
 
-    public BackgroundScheduler background() {
-        return writes.background();
-    }
-
-    public Views views() {
-        return writes.views();
-    }
-
     /** The locks of the current term. */
     public LockTables locks() {
-        return writes.terms().current().locks();
+        return units.primary().locks();
     }
 }

@@ -56,8 +56,7 @@ public final class OplogBatch {
             MoverParts parts,
             BiConsumer<OplogBatch, OplogRow> translator) {
         MoveLimits limits = parts.limits();
-        boolean maySplit =
-                DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.writes().format().getAsInt());
+        boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.units().format());
         try (OplogReader reader = new OplogReader(view, after + 1, skip)) {
             OplogBatch batch = new OplogBatch(sessions.new OfRows(view));
             int scanned = 0;

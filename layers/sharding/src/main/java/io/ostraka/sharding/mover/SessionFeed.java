@@ -7,7 +7,6 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.session.ResultParts;
-import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
@@ -76,8 +75,7 @@ public final class SessionFeed {
             return record.withoutResults().toRaw();
         }
         if (record.parts() == 0
-                || DataFormat.SPLIT_SESSION_RECORDS.isAllowedIn(
-                        parts.writes().format().getAsInt())) {
+                || DataFormat.SPLIT_SESSION_RECORDS.isAllowedIn(parts.units().format())) {
             return record.toRaw();
         }
         List<Run> overflow = new ArrayList<>();
@@ -94,7 +92,7 @@ public final class SessionFeed {
         try (View view = parts.views().open()) {
             for (SessionPartsRequest.Range range : request.ranges()) {
                 // After this transient error the recipient fetches the records again.
-                SessionRecord record = new SessionWriter(parts.writes())
+                SessionRecord record = parts.sessions()
                         .find(view, range.lsid())
                         .filter(found -> found.number() > range.number()
                                 || (found.number() == range.number() && found.parts() >= range.to()))
@@ -139,7 +137,7 @@ public final class SessionFeed {
             if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
                 return;
             }
-            new SessionWriter(parts.writes()).find(view, lsid).ifPresent(record -> {
+            parts.sessions().find(view, lsid).ifPresent(record -> {
                 boolean later = record.number() > statement.txnNumber();
                 if (later) {
                     withoutResults.put(lsid, record.number());

@@ -1,7 +1,6 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.SessionPartsRequest;
@@ -48,7 +47,7 @@ final class SessionIntake {
             for (List<Range> missing = missingParts(records); !missing.isEmpty(); missing = missingParts(records)) {
                 fetch(missing);
             }
-            new SessionWriter(parts.writes()).merge(records, parts.batchWrite());
+            parts.sessions().merge(records, parts.batchWrite());
         }
     }
 
@@ -67,7 +66,7 @@ final class SessionIntake {
     private void fetch(List<Range> ranges) {
         List<SessionRecord> fetched = parse(SessionBatch.parse(donor.apply(new SessionPartsRequest(ranges).toBson()))
                 .sessions());
-        new SessionWriter(parts.writes()).merge(fetched, parts.batchWrite());
+        parts.sessions().merge(fetched, parts.batchWrite());
         for (int i = 0; i < fetched.size(); i++) {
             merged.putLast(
                     ranges.get(i).lsid(),

@@ -19,7 +19,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -118,14 +117,13 @@ final class ReshardDonor implements AutoCloseable {
     /** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
     Optional<DonateReply> donate(ReshardPlan plan, ShardId self, Operation operation) {
         if (plan.reversal().isPresent()
-                && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(
-                        parts.writes().format().getAsInt())) {
+                && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(parts.units().format())) {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                     "Shard '%s' does not support reversible resharding yet. Finish the upgrade with setFeatureCompatibilityVersion.",
                     self);
         }
         var _ = parts.refresher().refresh(plan.namespace(), operation);
-        return new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
+        return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
             Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.view());
             if (reply.isPresent() && row(evaluation.view(), plan.id()).isEmpty()) {
                 evaluation.put(
@@ -159,7 +157,7 @@ final class ReshardDonor implements AutoCloseable {
     void acknowledge(UUID id, ShardId recipient, long stored) {
         donated(id)
                 .acknowledge(recipient, stored)
-                .ifPresent(earliest -> new AtomicWrite(parts.writes())
+                .ifPresent(earliest -> parts.atomicWrite()
                         .run(
                                 List.of(ReshardRows.DONORS),
                                 List.of(),
@@ -280,24 +278,21 @@ final class ReshardDonor implements AutoCloseable {
             UnaryOperator<BsonDocument> state,
             UnaryOperator<Ownership> ownership) {
         Namespace namespace = donated.plan().namespace();
-        return new AtomicWrite(parts.writes())
-                .run(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
-                    BsonDocument row =
-                            row(evaluation.view(), donated.plan().id()).orElseThrow(ReshardDonor::late);
-                    BsonDocument next = state.apply(row);
-                    if (next.equals(row)) {
-                        return false;
-                    }
-                    evaluation
-                            .view()
-                            .find(namespace)
-                            .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
-                            .flatMap(CollectionEntry::ownership)
-                            .ifPresent(
-                                    owned -> evaluation.setOwnership(namespace, Optional.of(ownership.apply(owned))));
-                    evaluation.put(ReshardRows.DONORS, next);
-                    return true;
-                });
+        return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
+            BsonDocument row = row(evaluation.view(), donated.plan().id()).orElseThrow(ReshardDonor::late);
+            BsonDocument next = state.apply(row);
+            if (next.equals(row)) {
+                return false;
+            }
+            evaluation
+                    .view()
+                    .find(namespace)
+                    .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
+                    .flatMap(CollectionEntry::ownership)
+                    .ifPresent(owned -> evaluation.setOwnership(namespace, Optional.of(ownership.apply(owned))));
+            evaluation.put(ReshardRows.DONORS, next);
+            return true;
+        });
     }
 
     /** Blocks reads too. From now on only the coordinator can end the critical section. */
@@ -365,8 +360,8 @@ final class ReshardDonor implements AutoCloseable {
         }
         // Refresh first, so that a stale router is redirected instead of finding no collection.
         var _ = parts.refresher().refresh(plan.namespace(), operation);
-        Departures.record(new AtomicWrite(parts.writes()), plan.namespace().toString(), operation);
-        new AtomicWrite(parts.writes()).run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
+        Departures.record(parts.atomicWrite(), plan.namespace().toString(), operation);
+        parts.atomicWrite().run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
             evaluation
                     .view()
                     .find(plan.namespace())
@@ -389,7 +384,7 @@ final class ReshardDonor implements AutoCloseable {
                     operation,
                     row -> next(row, ReshardDonorState.FOLLOWING, Integer.MAX_VALUE),
                     owned -> owned.release(all(owned.key())).withRetainedKey(Optional.empty()));
-            new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
+            parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.DONORS, new BsonBinary(plan.id()));
                 return gone;
             });

@@ -11,7 +11,6 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
@@ -141,10 +140,10 @@ final class ReshardRecipient implements AutoCloseable {
                 .find(plan.hidden())
                 .filter(entry -> !entry.uuid().equals(plan.newUuid()));
         if (left.isPresent()) {
-            boolean unused = new CollectionWriter(parts.writes()).drop(plan.hidden(), operation);
+            boolean unused = parts.collections().drop(plan.hidden(), operation);
         }
-        boolean unused = new CollectionWriter(parts.writes()).create(plan.hidden(), definition(request), operation);
-        new AtomicWrite(parts.writes()).run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
+        boolean unused = parts.collections().create(plan.hidden(), definition(request), operation);
+        parts.atomicWrite().run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
             if (row(evaluation.view(), plan.id()).isEmpty()) {
                 evaluation.put(ReshardRows.RECIPIENTS, ReshardRows.recipient(plan));
             }
@@ -181,14 +180,14 @@ final class ReshardRecipient implements AutoCloseable {
                         "The resharded collection has not replaced the original yet");
             }
             if (isHere) {
-                boolean unused = new CollectionWriter(parts.writes()).drop(plan.hidden(), operation);
+                boolean unused = parts.collections().drop(plan.hidden(), operation);
             }
             for (CollectionEntry entry : parts.views().catalog().ofDatabase("config")) {
                 if (ReshardRows.isProgress(entry.namespace(), plan.id())) {
-                    boolean unused = new CollectionWriter(parts.writes()).drop(entry.namespace(), operation);
+                    boolean unused = parts.collections().drop(entry.namespace(), operation);
                 }
             }
-            new AtomicWrite(parts.writes()).run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
+            parts.atomicWrite().run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.RECIPIENTS, new BsonBinary(plan.id()));
                 return gone;
             });

@@ -76,9 +76,8 @@ final class ReshardStream extends CopyStream {
         plan = request.plan();
         donor = request.donors().get(donorIndex);
         Namespace progress = ReshardRows.progress(plan.id(), donor.shard());
-        writer = new ReshardWriter(
-                parts.writes(),
-                new ReshardWriter.Stream(
+        writer = parts.documents()
+                .resharding(new ReshardWriter.Stream(
                         plan.hidden(),
                         Optional.of(progress),
                         donorIndex,

@@ -65,8 +65,7 @@ public final class Resharder implements AutoCloseable {
     public Resharder(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
         this.parts = parts;
         donor = new ReshardDonor(parts);
-        sample = new KeySample(
-                parts.views(), parts.writes().indexer(), parts.writes().ids(), parts.disk());
+        sample = new KeySample(parts.views(), parts.units().indexer(), parts.ids(), parts.disk());
         recipient = new ReshardRecipient(parts, identity);
     }
 

@@ -6,7 +6,6 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -44,8 +43,7 @@ final class TrialClone {
         this.request = request;
         this.self = self;
         target = new Namespace(
-                request.plan().namespace().database(),
-                PREFIX + parts.writes().ids().uuid());
+                request.plan().namespace().database(), PREFIX + parts.ids().uuid());
     }
 
     /** Returns the collections of trials, which are leftovers on a new primary. */
@@ -57,14 +55,14 @@ final class TrialClone {
     }
 
     static void drop(MoverParts parts, Namespace trial) {
-        var _ = new CollectionWriter(parts.writes().unseenWrites())
+        var _ = parts.collections()
+                .fromMigrate()
                 .drop(trial, parts.duty().get().task("drop", Deadline.never(parts.clock())));
     }
 
     TrialReply run(Operation operation) {
         try {
-            var _ = new CollectionWriter(parts.writes().unseenWrites())
-                    .create(target, ReshardRecipient.definition(request), operation);
+            var _ = parts.collections().fromMigrate().create(target, ReshardRecipient.definition(request), operation);
             Deadline end = Deadline.in(parts.clock(), DURATION_MILLIS);
             var _ = operation.await(CompletableFuture.allOf(IntStream.range(
                             0, request.donors().size())
@@ -83,9 +81,8 @@ final class TrialClone {
     }
 
     private void cloneFrom(int donor, Deadline end) {
-        ReshardWriter writer = new ReshardWriter(
-                parts.writes(),
-                new ReshardWriter.Stream(
+        ReshardWriter writer = parts.documents()
+                .resharding(new ReshardWriter.Stream(
                         target, Optional.empty(), donor, request.donors().size(), Optional.empty()));
         Optional<BsonBinary> after = Optional.empty();
         while (!end.hasPassed() && bytes.get() < MAX_BYTES) {

@@ -26,7 +26,7 @@ import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.node.write.Terms;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.protocol.DdlReplies.PrepareCollectionReply;
 import io.ostraka.storage.Rows;
@@ -68,7 +68,7 @@ public final class CollectionPreparation {
     private final IndexWriter indexWriter;
     private final CollectionWriter unseenCollections;
     private final AtomicWrite atomicWrite;
-    private final Terms terms;
+    private final WriteUnits units;
     private final Clock clock;
     private final AtomicLong requests = new AtomicLong();
     /**
@@ -83,14 +83,14 @@ public final class CollectionPreparation {
             IndexWriter indexWriter,
             CollectionWriter unseenCollections,
             AtomicWrite atomicWrite,
-            Terms terms,
+            WriteUnits units,
             Clock clock) {
         this.views = views;
         this.collectionWriter = collectionWriter;
         this.indexWriter = indexWriter;
         this.unseenCollections = unseenCollections;
         this.atomicWrite = atomicWrite;
-        this.terms = terms;
+        this.units = units;
         this.clock = clock;
     }
 
@@ -263,7 +263,7 @@ public final class CollectionPreparation {
             Operation draining = Operation.ofProcess("shardCollection", "admin", Deadline.in(clock, millis));
             try {
                 int ident = views.catalog().get(namespace).ident();
-                terms.current().locks().drain(ident, all(index.key()), draining);
+                units.primary().locks().drain(ident, all(index.key()), draining);
                 return;
             } catch (CommandException e) {
                 lift(namespace, request, operation);

@@ -21,7 +21,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnit;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -236,11 +236,11 @@ class ReversibleReshardingTest {
             collection.insertOne(delay, document(200, 70, 7));
             resharding = CompletableFuture.supplyAsync(() -> run(RESHARD), Thread::startVirtualThread);
             Awaiting.await(() -> admin.config("coordinators").countDocuments(Filters.gt("attempt", 0)) > 0);
-            damageCopy(3, (changes, copy, found) -> changes.uncopy(copy, found.id(), found.document(), List.of()));
+            damageCopy(3, (changes, copy, found) -> changes.deleteCopy(copy, found.id(), found.document(), List.of()));
             damageCopy(
                     4,
                     (changes, copy, found) ->
-                            changes.bookAgain(copy, found.id(), found.document(), raw(document(444, 4, 4))));
+                            changes.replaceInternal(copy, found.id(), found.document(), raw(document(444, 4, 4))));
         }
         assertThatThrownBy(resharding::join)
                 .hasMessageContainingAll(
@@ -253,7 +253,7 @@ class ReversibleReshardingTest {
     void theScanFindsDamageThatTheRunningChecksumsMiss() {
         run(RESHARD);
         RawDocument damaged = raw(document(3, 3, 4));
-        damageCopy(3, (changes, copy, found) -> changes.bookAgain(copy, found.id(), damaged, damaged));
+        damageCopy(3, (changes, copy, found) -> changes.replaceInternal(copy, found.id(), damaged, damaged));
         assertThatThrownBy(() -> run(REVERT))
                 .isInstanceOfSatisfying(
                         MongoCommandException.class,
@@ -276,16 +276,13 @@ class ReversibleReshardingTest {
 
     @Test
     void orphansWithoutADeletionTaskAbortTheResharding() {
-        WriteParts shard = cluster.shard(1).parts();
-        CollectionEntry entry = shard.views().catalog().get(Namespace.parse(namespace));
-        RawDocument orphan = raw(document(-1, -1, 0));
-        ChangeList changes = shard.unseenWrites().changes();
-        changes.copy(
-                entry,
-                shard.terms().current().nextRecord(entry, orphan),
-                orphan,
-                shard.indexer().keys(entry, orphan));
-        propose(shard, changes);
+        try (WriteUnit unit = cluster.shard(1).writeUnits().fromMigrate().begin()) {
+            CollectionEntry entry = unit.catalog().get(Namespace.parse(namespace));
+            RawDocument orphan = raw(document(-1, -1, 0));
+            unit.changes()
+                    .insertCopy(entry, unit.primary().nextRecord(entry, orphan), orphan, unit.keys(entry, orphan));
+            commit(unit);
+        }
         assertThatThrownBy(() -> run(RESHARD)).hasMessageContaining("not scheduled for deletion");
         run(RESHARD.replace("reversible: true,", ""));
         assertThat(all()).hasSize(100);
@@ -300,27 +297,22 @@ class ReversibleReshardingTest {
     }
 
     private static void damageCopy(int id, Damage damage) {
-        WriteParts shard = cluster.shard(0).parts();
-        ChangeList changes = shard.changes();
-        try (View view = shard.views().open()) {
+        try (WriteUnit unit = cluster.shard(0).writeUnits().begin()) {
+            View view = unit.snapshot();
             CollectionEntry copy = view.catalog().all().stream()
                     .filter(entry -> ReshardPlan.isCopy(entry.namespace()))
                     .findFirst()
                     .orElseThrow();
             damage.apply(
-                    changes,
+                    unit.changes(),
                     copy,
                     Lookup.byId(view, copy.withOwnership(Optional.empty()), KeyString.of(new BsonInt32(id)))
                             .orElseThrow());
+            commit(unit);
         }
-        propose(shard, changes);
     }
 
-    private static void propose(WriteParts shard, ChangeList changes) {
-        shard.proposer()
-                .propose(
-                        shard.terms().current().locks().begin(),
-                        changes,
-                        Operation.ofProcess("damage", "admin", Deadline.never(Clock.SYSTEM)));
+    private static void commit(WriteUnit unit) {
+        unit.commit(Operation.ofProcess("damage", "admin", Deadline.never(Clock.SYSTEM)));
     }
 }

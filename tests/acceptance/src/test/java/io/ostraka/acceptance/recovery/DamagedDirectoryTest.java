@@ -157,7 +157,7 @@ class DamagedDirectoryTest {
                 Validation validation = new Validation(
                                 view,
                                 view.catalog().get(NAMESPACE),
-                                member.parts().indexer(),
+                                member.writeUnits().indexer(),
                                 member.internal("validate", Deadline.never(Clock.SYSTEM)))
                         .run();
                 assertThat(validation.errors()).isEmpty();

@@ -227,7 +227,7 @@ class DiskSpaceTest {
     }
 
     private static long uncompactedBytes(Node node) {
-        try (View view = node.process().member().parts().views().open()) {
+        try (View view = node.process().member().views().open()) {
             return view.catalog().all().stream()
                     .filter(entry -> entry.namespace().database().equals("d"))
                     .mapToLong(entry -> MetaRows.deletedBytes(view.store(), entry.ident()))

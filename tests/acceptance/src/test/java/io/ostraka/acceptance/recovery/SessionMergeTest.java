@@ -29,21 +29,18 @@ class SessionMergeTest {
     @Test
     void aSupersededRecordDoesNotWaitForItsBusySession(@TempDir Path root) {
         try (LocalMembers members = new LocalMembers()) {
-            var parts = members.replicaSet(Kind.ALONE, root, 1)
-                    .getFirst()
-                    .process()
-                    .member()
-                    .parts();
-            SessionWriter writer = new SessionWriter(parts);
+            var member =
+                    members.replicaSet(Kind.ALONE, root, 1).getFirst().process().member();
+            SessionWriter writer = member.sessions();
             Operation operation = Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000));
             RawDocument busy = session(1);
             RawDocument idle = session(2);
             writer.merge(List.of(record(busy, 5), record(idle, 5)), operation);
-            try (LockSet locks = parts.terms().current().locks().begin()) {
+            try (LockSet locks = member.writeUnits().primary().locks().begin()) {
                 locks.session(busy, operation);
                 writer.merge(List.of(record(busy, 4), record(idle, 6)), operation);
             }
-            try (View view = parts.views().open()) {
+            try (View view = member.views().open()) {
                 assertThat(writer.find(view, busy).map(SessionRecord::number)).contains(5L);
                 assertThat(writer.find(view, idle).map(SessionRecord::number)).contains(6L);
             }
@@ -65,15 +62,15 @@ class SessionMergeTest {
                     .find()
                     .first()));
             assertThat(stored.parts()).isOne();
-            var parts = node.process().member().parts();
-            SessionWriter writer = new SessionWriter(parts);
+            var member = node.process().member();
+            SessionWriter writer = member.sessions();
             Operation operation = Operation.ofProcess("merge", "admin", Deadline.in(Clock.SYSTEM, 30_000));
             RawDocument result = RawDocument.of(BsonDocument.parse("{n: 1, _id: '" + "y".repeat(5_000) + "'}"));
             SessionRecord received = stored.withResults(0, List.of(new Run(1, 3, result), new Run(5, 1, result)));
             writer.merge(List.of(received, received), operation);
             SessionRecord merged = writer.find(stored.lsid()).orElseThrow();
             assertThat(merged).isEqualTo(stored.withResults(2, List.of()));
-            try (View view = parts.views().open()) {
+            try (View view = member.views().open()) {
                 assertThat(ResultParts.read(view, merged, 1))
                         .containsExactly(new Run(2, 2, result), new Run(5, 1, result));
             }

@@ -155,7 +155,7 @@ class PreparedTransactionsTest {
     }
 
     private void reportDiskWindow(long bytes) {
-        DiskAdmission disk = member.member().parts().proposer().disk();
+        DiskAdmission disk = member.member().writeUnits().admission().disk();
         disk.setReports(List.of(new DiskAdmission.Report("other", DiskState.NORMAL, bytes, disk.admittedBytes())), 1);
     }
 

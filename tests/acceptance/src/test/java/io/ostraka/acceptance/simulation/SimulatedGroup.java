@@ -2,10 +2,10 @@ package io.ostraka.acceptance.simulation;
 
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
-import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.ProposalOutcome;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicatedState;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class SimulatedGroup implements ReplicaGroup {
     private static final int LARGE_BYTES = 32 << 10;
 
-    private record Proposed(Leadership under, List<byte[]> proposals, CompletableFuture<Fate> fate) {}
+    private record Proposed(Leadership under, List<byte[]> proposals, CompletableFuture<ProposalOutcome> outcome) {}
 
     private final ReplicatedState state;
     private final byte[] noOp;
@@ -72,7 +72,7 @@ final class SimulatedGroup implements ReplicaGroup {
         world.pause(electionNanos);
         if (!closed) {
             lead();
-            lost.forEach(each -> each.fate.complete(new Fate.Void()));
+            lost.forEach(each -> each.outcome.complete(new ProposalOutcome.Discarded()));
             watchers.forEach(Runnable::run);
         }
     }
@@ -118,7 +118,7 @@ final class SimulatedGroup implements ReplicaGroup {
         int from = 0;
         for (Proposed each : batch) {
             int to = from + each.proposals.size();
-            each.fate.complete(new Fate.Applied(position, results.subList(from, to)));
+            each.outcome.complete(new ProposalOutcome.Applied(position, results.subList(from, to)));
             from = to;
         }
     }
@@ -129,9 +129,10 @@ final class SimulatedGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals) {
+    public CompletableFuture<ProposalOutcome> propose(Leadership under, List<byte[]> proposals) {
         if (closed || leadership.get() != under) {
-            return CompletableFuture.completedFuture(new Fate.Refused(NOT_WRITABLE_PRIMARY.because("not primary")));
+            return CompletableFuture.completedFuture(
+                    new ProposalOutcome.Refused(NOT_WRITABLE_PRIMARY.because("not primary")));
         }
         Proposed proposed = new Proposed(under, proposals, new CompletableFuture<>());
         waiting.add(proposed);
@@ -139,7 +140,7 @@ final class SimulatedGroup implements ReplicaGroup {
             deciding = true;
             Thread unused = Thread.ofVirtual().name("decide").start(this::decideLater);
         }
-        return proposed.fate;
+        return proposed.outcome;
     }
 
     void slowWrites(Duration delay) {

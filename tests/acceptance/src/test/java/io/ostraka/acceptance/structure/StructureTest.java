@@ -1,5 +1,10 @@
 package io.ostraka.acceptance.structure;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +21,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.ostraka.acceptance.support.Modules;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.file.Directories;
+import io.ostraka.replication.ReplicaGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,6 +188,7 @@ class StructureTest {
                         Stream.of(
                                         writers,
                                         onlyPatchesReflectOnRatis(),
+                                        onlyWriteUnitsPropose(),
                                         memberIsNotAServiceLocator(),
                                         requirementsAreDeclaredOnce())
                                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES))))
@@ -212,6 +219,18 @@ class StructureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.lang.reflect..", "java.lang.invoke..")
                 .as("only RatisInternals reaches the non-public names of Ratis");
+    }
+
+    private static ArchRule onlyWriteUnitsPropose() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage("io.ostraka.replication..")
+                .and()
+                .haveNameNotMatching("io\\.ostraka\\.node\\.(write\\.(WriteUnit|Proposer)|set\\.SwitchingGroup)")
+                .should()
+                .callMethodWhere(target(name("propose"))
+                        .and(target(owner(assignableTo(ReplicaGroup.class).or(simpleName("Proposer"))))))
+                .as("only a write unit proposes changes");
     }
 
     private static ArchRule memberIsNotAServiceLocator() {

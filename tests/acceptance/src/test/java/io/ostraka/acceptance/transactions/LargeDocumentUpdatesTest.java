@@ -90,7 +90,12 @@ class LargeDocumentUpdatesTest {
     private static void truncate(OneNode node, BsonTimestamp keepFrom) {
         Operation operation = Operation.ofProcess("truncate", "local", Deadline.never(Clock.SYSTEM));
         new OplogTruncator(
-                        node.member().parts(), () -> new OplogTruncator.Limits(1, 1, 0), keepFrom::getValue, operation)
+                        node.member().writeUnits(),
+                        node.member().views(),
+                        node.member().settings().clock(),
+                        () -> new OplogTruncator.Limits(1, 1, 0),
+                        keepFrom::getValue,
+                        operation)
                 .trim();
     }
 

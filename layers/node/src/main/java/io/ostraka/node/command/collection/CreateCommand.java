@@ -14,10 +14,8 @@ import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.transaction.TransactionWriter;
-import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.WriteParts;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -44,23 +42,20 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
     private final PlacementGuard guard;
     private final CollectionWriter collectionWriter;
     private final Profiles profiles;
-    private final Transactions transactions;
-    private final WriteParts writeParts;
+    private final TransactionWriters transactions;
 
     public CreateCommand(
             Views views,
             PlacementGuard guard,
             CollectionWriter collectionWriter,
             Profiles profiles,
-            Transactions transactions,
-            WriteParts writeParts) {
+            TransactionWriters transactions) {
         super(CatalogSpecs.CREATE);
         this.views = views;
         this.guard = guard;
         this.collectionWriter = collectionWriter;
         this.profiles = profiles;
         this.transactions = transactions;
-        this.writeParts = writeParts;
     }
 
     @Override
@@ -85,8 +80,7 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
                 uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());
         boolean unused = transactions
                 .of(operation)
-                .map(transaction ->
-                        new TransactionWriter(writeParts, transaction, operation).create(namespace, definition))
+                .map(transaction -> transaction.create(namespace, definition))
                 .orElseGet(() -> collectionWriter.create(namespace, definition, operation));
         return RawDocument.EMPTY;
     }

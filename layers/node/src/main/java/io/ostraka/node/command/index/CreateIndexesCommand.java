@@ -11,10 +11,8 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.FormatVersion;
-import io.ostraka.node.transaction.TransactionWriter;
-import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
 import java.util.Optional;
@@ -31,24 +29,21 @@ public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesReq
     private final Views views;
     private final PlacementGuard guard;
     private final IndexWriter indexWriter;
-    private final Transactions transactions;
+    private final TransactionWriters transactions;
     private final FormatVersion format;
-    private final WriteParts writeParts;
 
     public CreateIndexesCommand(
             Views views,
             PlacementGuard guard,
             IndexWriter indexWriter,
-            Transactions transactions,
-            FormatVersion format,
-            WriteParts writeParts) {
+            TransactionWriters transactions,
+            FormatVersion format) {
         super(CatalogSpecs.CREATE_INDEXES);
         this.views = views;
         this.guard = guard;
         this.indexWriter = indexWriter;
         this.transactions = transactions;
         this.format = format;
-        this.writeParts = writeParts;
     }
 
     @Override
@@ -66,8 +61,7 @@ public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesReq
         List<IndexDefinition> definitions = IndexSpecs.resolve(views.catalog(), format.current(), namespace, specs);
         IndexWriter.Created created = transactions
                 .of(operation)
-                .map(transaction ->
-                        new TransactionWriter(writeParts, transaction, operation).createIndexes(namespace, definitions))
+                .map(transaction -> transaction.createIndexes(namespace, definitions))
                 .orElseGet(() -> indexWriter.create(namespace, definitions, operation));
         RawBuilder reply =
                 new RawBuilder().put("numIndexesBefore", created.before()).put("numIndexesAfter", created.after());

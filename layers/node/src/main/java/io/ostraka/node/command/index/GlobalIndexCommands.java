@@ -19,12 +19,14 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.GlobalIndexWriter;
-import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.GlobalIndexChanges;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Rows;
 import java.util.List;
 import java.util.function.Function;
@@ -37,12 +39,24 @@ import org.jspecify.annotations.NullMarked;
 /** Implements {@link GlobalIndexRequests} on a shard. */
 @NullMarked
 public final class GlobalIndexCommands {
-    private final WriteParts parts;
-    private final Transactions transactions;
+    private final WriteUnits units;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final AtomicWrite atomicWrite;
+    private final TransactionWriters transactions;
     private final SnapshotOpener snapshots;
 
-    public GlobalIndexCommands(WriteParts parts, Transactions transactions, SnapshotOpener snapshots) {
-        this.parts = parts;
+    public GlobalIndexCommands(
+            WriteUnits units,
+            Views views,
+            PlacementGuard guard,
+            AtomicWrite atomicWrite,
+            TransactionWriters transactions,
+            SnapshotOpener snapshots) {
+        this.units = units;
+        this.views = views;
+        this.guard = guard;
+        this.atomicWrite = atomicWrite;
         this.transactions = transactions;
         this.snapshots = snapshots;
     }
@@ -69,7 +83,9 @@ public final class GlobalIndexCommands {
 
     private GlobalIndexWriter writer(Operation operation) {
         return new GlobalIndexWriter(
-                parts,
+                views,
+                units.indexer(),
+                guard,
                 transactions
                         .of(operation)
                         .orElseThrow(() ->
@@ -80,12 +96,11 @@ public final class GlobalIndexCommands {
     /** Writers read the catalog under the collection's shared lock. The no-op proves that this member is still the primary. */
     private BsonDocument barrier(BarrierRequest request, Operation operation) {
         if (request.multiWrites()) {
-            parts.views()
-                    .catalog()
+            views.catalog()
                     .find(request.namespace())
-                    .ifPresent(entry -> parts.terms().current().locks().awaitCurrentWriters(entry.ident(), operation));
+                    .ifPresent(entry -> units.primary().locks().awaitCurrentWriters(entry.ident(), operation));
         }
-        return new AtomicWrite(parts).run(List.of(request.namespace()), List.of(), operation, write -> {
+        return atomicWrite.run(List.of(request.namespace()), List.of(), operation, write -> {
             write.noop(request.namespace(), new BsonDocument("msg", new BsonString("global indexes changed")));
             return new BsonDocument();
         });
@@ -128,7 +143,7 @@ public final class GlobalIndexCommands {
             return stored -> List.of(GlobalIndexEntry.parse(stored));
         }
         IndexEntry local = GlobalIndexChanges.local(collection, GlobalIndexWriter.named(collection, index));
-        return document -> parts.indexer().keys(local, document).keys().stream()
+        return document -> units.indexer().keys(local, document).keys().stream()
                 .map(GlobalIndexChanges.entries(collection, local, document))
                 .toList();
     }

@@ -12,17 +12,19 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteChecks;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.search.SearchIndexSelector;
 import io.ostraka.query.search.SearchIndexSpec;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Changes and lists the search indexes of a member's collections. Builds run in the background. */
 @NullMarked
-public record SearchIndexCommands(WriteParts parts) {
+public record SearchIndexCommands(IntSupplier format, Views views, WriteChecks checks, CollectionWriter collections) {
     public List<Command<?>> all() {
         return List.of(
                 CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run),
@@ -33,17 +35,16 @@ public record SearchIndexCommands(WriteParts parts) {
     private BsonDocument run(SearchIndexRequest request, Operation operation) {
         Namespace namespace = request.namespace();
         SearchIndexChange change = new SearchIndexChange(namespace, request.command());
-        SearchIndexChange.checkFormat(parts.format().getAsInt());
-        parts.guard().arrive(operation, namespace);
-        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing);
+        SearchIndexChange.checkFormat(format.getAsInt());
+        checks.guard().arrive(operation, namespace);
+        var _ = collections.change(namespace, operation, (unit, existing) -> {
+            checks.checkDdl(operation, namespace, existing);
             CollectionEntry entry = existing.orElseThrow(
                     () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist.", namespace));
             entry.checkIsCollection();
             BsonDocument options = change.applyTo(entry.options());
-            DefinitionLimit.checkReplacement(
-                    parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
-            changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
+            DefinitionLimit.checkReplacement(views.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+            unit.changes().catalog(new CatalogChange.SetOptions(entry.ident(), options));
             return true;
         });
         return change.reply();
@@ -55,8 +56,7 @@ public record SearchIndexCommands(WriteParts parts) {
         return opened.collection().stream()
                 .flatMap(collection -> SearchIndexSpec.allIn(collection.options()).stream()
                         .filter(selector::selects)
-                        .map(index ->
-                                parts.views().search().status(collection, index).toListing(index)))
+                        .map(index -> views.search().status(collection, index).toListing(index)))
                 .toList();
     }
 }

@@ -15,8 +15,9 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -45,12 +46,17 @@ public final class BackupCommands {
 
     private record LogRequest(UUID lease, long offset, long end) {}
 
-    private final WriteParts parts;
+    private final WriteUnits units;
+    private final Views views;
+    private final PlacementGuard guard;
     private final ReplicaSet set;
     private final BackupCheckpoints checkpoints;
 
-    public BackupCommands(WriteParts parts, ReplicaSet set, BackupCheckpoints checkpoints) {
-        this.parts = parts;
+    public BackupCommands(
+            WriteUnits units, Views views, PlacementGuard guard, ReplicaSet set, BackupCheckpoints checkpoints) {
+        this.units = units;
+        this.views = views;
+        this.guard = guard;
         this.set = set;
         this.checkpoints = checkpoints;
     }
@@ -60,8 +66,7 @@ public final class BackupCommands {
                 BackupSpecs.TOPOLOGY
                         .withParser(_ -> 1)
                         .handle((_, _) -> new BsonDocument(
-                                "clusterMember",
-                                BsonBoolean.valueOf(!parts.guard().equals(PlacementGuard.OPEN)))),
+                                "clusterMember", BsonBoolean.valueOf(!guard.equals(PlacementGuard.OPEN)))),
                 BackupSpecs.LEASE
                         .withParser(fields -> new Change.RedoLease(
                                 uuid(fields.own()),
@@ -110,15 +115,16 @@ public final class BackupCommands {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                     "Online backup needs data format 2. Finish the upgrade with setFeatureCompatibilityVersion, then retry.");
         }
-        ChangeList changes = parts.changes();
-        changes.lease(request);
-        parts.proposer().propose(parts.terms().current().locks().begin(), changes, operation);
+        try (WriteUnit unit = units.begin()) {
+            unit.changes().lease(request);
+            unit.commit(operation);
+        }
         if (request.seconds() == 0) {
             checkpoints.release(request.id());
             return new BsonDocument();
         }
         checkpoints.keepAlive(request.id());
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             RedoLog log = RedoLog.load(view.store());
             if (request.from() < 0 && log.retainedFrom(request.id()).isEmpty()) {
                 throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
@@ -148,7 +154,7 @@ public final class BackupCommands {
             checkpoints.release(request.lease());
             return new BsonDocument();
         }
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             var _ = requireLease(view, request.lease());
         }
         BsonArray files = new BsonArray();
@@ -160,13 +166,13 @@ public final class BackupCommands {
                     .append("size", new BsonInt64(file.size())));
         }
         // The checkpoint contains nothing later than a snapshot that is taken after it.
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             return new BsonDocument("time", new BsonTimestamp(view.time())).append("files", files);
         }
     }
 
     private RawDocument readLog(LogRequest request) {
-        try (View view = parts.views().open()) {
+        try (View view = views.open()) {
             var _ = requireLease(view, request.lease());
             byte[] data = RedoLog.read(view.store(), request.offset(), request.end());
             if (data.length == 0) {

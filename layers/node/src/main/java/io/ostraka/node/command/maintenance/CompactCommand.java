@@ -13,13 +13,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.series.SeriesSealer;
-import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -35,15 +34,19 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
 
     private final Engine engine;
     private final SnapshotOpener reading;
-    private final WriteParts parts;
+    private final BiConsumer<CollectionEntry, Operation> sealer;
     private final BooleanSupplier isPrimary;
 
-    public CompactCommand(SnapshotOpener reading, Engine engine, WriteParts parts, BooleanSupplier isPrimary) {
+    public CompactCommand(
+            SnapshotOpener reading,
+            Engine engine,
+            BiConsumer<CollectionEntry, Operation> sealer,
+            BooleanSupplier isPrimary) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.reading = reading;
 
         this.engine = engine;
-        this.parts = parts;
+        this.sealer = sealer;
         this.isPrimary = isPrimary;
     }
 
@@ -70,7 +73,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
         }
 
         if (collection instanceof CollectionEntry series && series.isTimeSeries() && isPrimary.getAsBoolean()) {
-            new SeriesSealer(parts, series, operation).runThoroughly();
+            sealer.accept(series, operation);
         }
         long freed = compact(engine, collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();

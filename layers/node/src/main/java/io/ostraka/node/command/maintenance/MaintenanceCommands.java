@@ -22,7 +22,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.Views;
-import io.ostraka.node.write.Terms;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Engine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,14 +53,14 @@ public final class MaintenanceCommands {
 
     private final Views views;
     private final Engine engine;
-    private final Terms terms;
+    private final WriteUnits units;
     private final Clock clock;
     private final AtomicReference<Operation> compacting = new AtomicReference<>();
 
-    public MaintenanceCommands(Views views, Engine engine, Terms terms, Clock clock) {
+    public MaintenanceCommands(Views views, Engine engine, WriteUnits units, Clock clock) {
         this.views = views;
         this.engine = engine;
-        this.terms = terms;
+        this.units = units;
         this.clock = clock;
     }
 
@@ -126,7 +126,7 @@ public final class MaintenanceCommands {
 
     private BsonDocument locks() {
         BsonArray shown = new BsonArray();
-        for (LockTables.Use use : terms.current().locks().uses()) {
+        for (LockTables.Use use : units.primary().locks().uses()) {
             shown.add(new BsonDocument("resourceId", new BsonString("{Collection, " + use.namespace() + "}"))
                     .append("granted", modes(use.sharers(), use.exclusive() ? 1 : 0))
                     .append("pending", modes(use.waitingToShare(), use.waitingAlone())));

@@ -49,7 +49,7 @@ public final class MemberSections {
         sections.put(
                 "metrics",
                 () -> new BsonDocument("ttl", member.parameters().expiry().metrics()));
-        sections.put("flowControl", member.parts().proposer().flow()::status);
+        sections.put("flowControl", member.writeUnits().admission().flow()::status);
         sections.put("scrub", member.scrubber()::status);
         return sections;
     }

@@ -40,7 +40,7 @@ import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.AllowedIndexes;
@@ -70,7 +70,10 @@ public final class SnapshotOpener {
 
     /** The dependencies. {@code advance} writes a no-op unless the given time is already applied. */
     public record Parts(
-            WriteParts writes,
+            Views views,
+            PlacementGuard guard,
+            WriteUnits units,
+            AtomicWrite atomicWrite,
             Transactions transactions,
             ReplicaSet set,
             HybridClock clock,
@@ -84,8 +87,8 @@ public final class SnapshotOpener {
 
     public SnapshotOpener(Parts parts) {
         this.parts = parts;
-        views = parts.writes().views();
-        guard = parts.writes().guard();
+        views = parts.views();
+        guard = parts.guard();
     }
 
     /** Opens a snapshot for a collection. The caller closes it. */
@@ -356,9 +359,7 @@ public final class SnapshotOpener {
     /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
     private long closeTime(long least, Operation operation) {
         boolean reached = Long.compareUnsigned(views.time(), least) >= 0;
-        long closed = parts.writes()
-                .proposer()
-                .closeTime(reached ? 0 : least, parts.writes().terms().current().leadership(), operation);
+        long closed = parts.units().closeTime(reached ? 0 : least, operation);
         long applied = views.time();
         return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
@@ -408,7 +409,7 @@ public final class SnapshotOpener {
         String name = level == null ? "local" : level.string();
         switch (name) {
             case "local", "majority", "available" -> {} // All applied writes are majority-committed.
-            case "linearizable" -> new AtomicWrite(parts.writes()).noop(operation);
+            case "linearizable" -> parts.atomicWrite().noop(operation);
             case "snapshot" -> {} // The snapshot's time is handled when it is opened.
             default -> throw ErrorCode.BAD_VALUE.because("Unrecognized readConcern level '%s'", name);
         }

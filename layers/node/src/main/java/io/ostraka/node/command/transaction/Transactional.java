@@ -13,13 +13,13 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.write.WriteParts;
+import io.ostraka.node.view.Views;
 import java.util.List;
 import org.bson.BsonString;
 
 /** Runs a command within a transaction, under its session's lock. An error aborts the transaction. */
 public final class Transactional<R> implements CommandDecorator<R> {
-    public record Parts(WriteParts writes, Transactions transactions, ReplicaSet set, SnapshotOpener snapshots) {}
+    public record Parts(Views views, Transactions transactions, ReplicaSet set, SnapshotOpener snapshots) {}
 
     private final Parts parts;
     private final Command<R> inner;
@@ -75,8 +75,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
 
     private boolean collectionExists(Operation operation) {
         return operation.request().get(operation.request().firstName()) instanceof BsonString name
-                && parts.writes()
-                        .views()
+                && parts.views()
                         .catalog()
                         .find(operation.database() + "." + name.getValue())
                         .isPresent();
@@ -93,13 +92,11 @@ public final class Transactional<R> implements CommandDecorator<R> {
             throw ParticipantReply.formatTooOld();
         }
         return parts.transactions()
-                .run(
-                        parts.writes(),
-                        new Transactions.Statement(
-                                operation,
-                                restart,
-                                canPrepare,
-                                () -> reading.begin(operation),
-                                () -> inner.run(request, operation)));
+                .run(new Transactions.Statement(
+                        operation,
+                        restart,
+                        canPrepare,
+                        () -> reading.begin(operation),
+                        () -> inner.run(request, operation)));
     }
 }

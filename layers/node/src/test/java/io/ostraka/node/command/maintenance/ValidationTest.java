@@ -124,7 +124,7 @@ class ValidationTest {
     private static byte[] entry(TestMember test, int value, long record) {
         IndexEntry index = test.member().views().catalog().get(USERS).index("a").orElseThrow();
         KeyString key = test.member()
-                .parts()
+                .writeUnits()
                 .indexer()
                 .keys(index, TestMember.document("{a: " + value + "}"))
                 .keys()
@@ -138,7 +138,7 @@ class ValidationTest {
             return new Validation(
                             view,
                             view.catalog().get(USERS),
-                            test.member().parts().indexer(),
+                            test.member().writeUnits().indexer(),
                             operation)
                     .run();
         }

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
 
-/** What a leader keeps in memory for one leadership: its locks, and the numbers it gives. Safe for many threads. */
-public final class Term {
+/** What a member keeps in memory for one period as primary: its lock tables, caches and ID counters. Thread-safe. */
+@NullMarked
+public final class PrimaryState {
     private final LockTables locks;
     private final PreparedLocks prepared;
     private final Views views;
@@ -29,12 +31,12 @@ public final class Term {
     private final WriteAttempts attempts;
     private final SessionCache sessions = new SessionCache();
     private final PartIndexCache partIndexes = new PartIndexCache();
-    private final WaitingEdits waiting = new WaitingEdits();
+    private final UpdateQueue updateQueue = new UpdateQueue();
     private final UnsortedSeries unsortedSeries = new UnsortedSeries();
     private final DivergentKeys divergentKeys = new DivergentKeys();
     private final AtomicLong lastMany = new AtomicLong();
 
-    Term(Leadership leadership, Views views) {
+    PrimaryState(Leadership leadership, Views views) {
         locks = new LockTables(leadership);
         this.views = views;
         try (View view = views.open()) {
@@ -57,27 +59,27 @@ public final class Term {
         return locks;
     }
 
-    /** Transactions that wait for a decision; what they have locked was locked before anything else. */
+    /** The locks of prepared transactions. They are restored before any other write can take one. */
     public PreparedLocks prepared() {
         return prepared;
     }
 
-    /** Edits that wait for one document each. */
-    public WaitingEdits waiting() {
-        return waiting;
+    /** The updates that wait for document locks. */
+    public UpdateQueue updateQueue() {
+        return updateQueue;
     }
 
-    /** The greatest ident given so far. */
+    /** The highest collection or index ident that has been assigned. */
     public int highestIdent() {
         return lastIdent.get();
     }
 
-    /** Records of sessions as they are stored. */
+    /** The cache of stored session records. */
     public SessionCache sessions() {
         return sessions;
     }
 
-    /** The greatest ident of before: what is made in this leadership has a greater one. */
+    /** The highest ident when this member became primary. Anything created since has a higher one. */
     public int firstIdent() {
         return firstIdent;
     }
@@ -94,7 +96,7 @@ public final class Term {
         return unsortedSeries;
     }
 
-    /** Returns an ident that was neither committed nor assigned in this term. */
+    /** Returns an ident that was neither committed nor assigned by this primary. */
     public int nextIdent() {
         return lastIdent.incrementAndGet();
     }
@@ -107,7 +109,7 @@ public final class Term {
         return nextIdent() | (padded ? IndexStore.PADDED : 0);
     }
 
-    /** A number for a write of many documents; see {@link io.ostraka.node.lock.LockSet#manyDocuments}. */
+    /** Returns a unique number for a multi-document write; see {@link io.ostraka.node.lock.LockSet#manyDocuments}. */
     public long nextMany() {
         return lastMany.incrementAndGet();
     }
@@ -117,7 +119,7 @@ public final class Term {
         return collection.recordId(document, nextRecord(collection).number());
     }
 
-    /** Returns an ID in insertion order, whose number is above all that were stored or were given in this term. */
+    /** Returns an ID in insertion order, whose number is above all that were stored or were assigned by this primary. */
     public RecordId nextRecord(CollectionEntry collection) {
         return RecordId.of(reserveRecords(collection, 1));
     }

@@ -7,17 +7,19 @@ import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.RecordStore;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
-/** Changes that are not in a View, laid over it, as if they had been applied. */
-public final class LaidChanges {
-    private LaidChanges() {}
+/** Makes uncommitted changes visible to the writer that made them. */
+@NullMarked
+public final class ChangeOverlay {
+    private ChangeOverlay() {}
 
     /**
-     * Adds the rows of changes to an overlay. Counters stay as they are.
+     * Adds the records and index entries of changes to an overlay. It leaves the counters unchanged.
      *
-     * @return the catalog after them; the same object where they change none
+     * @return the catalog after the changes, which is the same object if they do not affect it
      */
-    public static Catalog lay(List<Change> changes, Overlay overlay, Catalog catalog) {
+    public static Catalog apply(List<Change> changes, Overlay overlay, Catalog catalog) {
         Catalog after = catalog;
         for (Change change : changes) {
             switch (change) {

@@ -1,0 +1,54 @@
+package io.ostraka.node.transaction;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.prepared.PreparedRows;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteUnit;
+import io.ostraka.node.write.WriteUnits;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** One pass that deletes the expired outcomes of prepared transactions. Not thread-safe. */
+@NullMarked
+public final class OutcomeCleaner {
+    private final WriteUnits units;
+
+    /** Lets the next batch skip the tombstones of the previous ones. */
+    private Optional<byte[]> resumeKey = Optional.empty();
+
+    public OutcomeCleaner(WriteUnits units) {
+        this.units = units;
+    }
+
+    /** Deletes one batch of the outcomes recorded before a wall-clock time, and returns their number. */
+    public int deleteBatch(long before, Operation operation) {
+        try (WriteUnit unit = units.begin()) {
+            View view = unit.snapshot();
+            CollectionEntry outcomes = view.find(PreparedRows.DECIDED).orElse(null);
+            if (outcomes == null) {
+                return 0;
+            }
+            int count = 0;
+            try (Rows rows = view.records(outcomes)) {
+                for (boolean valid = rows.seek(resumeKey.orElseGet(new RecordStore(outcomes.ident())::start));
+                        valid && count < WriteLimits.PROPOSAL_DOCUMENTS;
+                        valid = rows.next()) {
+                    RawDocument outcome = RawDocument.of(rows.value());
+                    if (outcome.find("at").int64() >= before) {
+                        break;
+                    }
+                    unit.deleteInternal(outcomes, RecordStore.recordId(rows.key()), outcome);
+                    resumeKey = Optional.of(rows.key());
+                    count++;
+                }
+            }
+            unit.commit(operation);
+            return count;
+        }
+    }
+}

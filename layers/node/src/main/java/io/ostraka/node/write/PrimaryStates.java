@@ -1,0 +1,31 @@
+package io.ostraka.node.write;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.node.view.Views;
+import io.ostraka.replication.Leadership;
+import io.ostraka.replication.ReplicaGroup;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a new {@link PrimaryState} each time that the member becomes primary. Thread-safe. */
+@NullMarked
+final class PrimaryStates {
+    private final ReplicaGroup group;
+    private final Views views;
+    private @Nullable PrimaryState latest;
+
+    PrimaryStates(ReplicaGroup group, Views views) {
+        this.group = group;
+        this.views = views;
+    }
+
+    /** Throws NotWritablePrimary on a secondary. */
+    synchronized PrimaryState current() {
+        Leadership leadership =
+                group.leadership().orElseThrow(() -> ErrorCode.NOT_WRITABLE_PRIMARY.because("not primary"));
+        if (latest == null || !latest.leadership().equals(leadership)) {
+            latest = new PrimaryState(leadership, views);
+        }
+        return latest;
+    }
+}

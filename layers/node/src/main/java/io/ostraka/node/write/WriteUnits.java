@@ -1,0 +1,131 @@
+package io.ostraka.node.write;
+
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.view.LatestSnapshot;
+import io.ostraka.node.view.Views;
+import io.ostraka.replication.ReplicaGroup;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Begins the {@link WriteUnit}s of one member. Thread-safe. */
+@NullMarked
+public final class WriteUnits {
+    private final Views views;
+    private final PrimaryStates primaries;
+    private final Proposer proposer;
+    private final Indexer indexer;
+    private final IntSupplier format;
+    private final boolean fromMigrate;
+
+    /** @param format supplies the data format version that may be written */
+    public WriteUnits(
+            ReplicaGroup group,
+            Views views,
+            HybridClock clock,
+            WriteAdmission admission,
+            Indexer indexer,
+            IntSupplier format) {
+        this.views = views;
+        this.indexer = indexer;
+        this.format = format;
+        primaries = new PrimaryStates(group, views);
+        proposer = new Proposer(group, clock, admission);
+        fromMigrate = false;
+    }
+
+    private WriteUnits(WriteUnits ordinary) {
+        views = ordinary.views;
+        primaries = ordinary.primaries;
+        proposer = ordinary.proposer;
+        indexer = ordinary.indexer;
+        format = ordinary.format;
+        fromMigrate = true;
+    }
+
+    /** Returns units whose oplog entries change streams skip: a migration's writes, and DDL that another shard reports. */
+    public WriteUnits fromMigrate() {
+        return new WriteUnits(this);
+    }
+
+    /** Begins a unit. Throws NotWritablePrimary on a secondary. */
+    public WriteUnit begin() {
+        return begin(primary());
+    }
+
+    /** Begins a unit in a given period as primary, which may have ended. */
+    public WriteUnit begin(PrimaryState primary) {
+        return new WriteUnit(this, primary, newSnapshot());
+    }
+
+    /** Begins a unit that reuses the caller's snapshot while that is current, and closes it. */
+    public WriteUnit begin(LatestSnapshot snapshot) {
+        return new WriteUnit(this, primary(), snapshot);
+    }
+
+    /** Returns a snapshot that the search for a document can share with the unit that writes it. */
+    public LatestSnapshot newSnapshot() {
+        return new LatestSnapshot(views);
+    }
+
+    /** Returns the current period as primary. Throws NotWritablePrimary on a secondary. */
+    public PrimaryState primary() {
+        return primaries.current();
+    }
+
+    public Catalog catalog() {
+        return views.catalog();
+    }
+
+    /** The data format version that may be written. */
+    public int format() {
+        return format.getAsInt();
+    }
+
+    public Indexer indexer() {
+        return indexer;
+    }
+
+    public WriteAdmission admission() {
+        return proposer.admission();
+    }
+
+    /** Returns how many times the usual size a unit of a bulk write should have. */
+    public int bulkFactor() {
+        return proposer.isDistant() ? WriteLimits.DISTANT_FACTOR : 1;
+    }
+
+    /** Returns the hybrid clock's reading. A commit that starts later has at least this cluster time. */
+    public long clockReading() {
+        return proposer.clockReading();
+    }
+
+    /**
+     * Returns a time of at least {@code least} up to which all writes are applied. Later writes of this primary get later
+     * times. A new primary is bound only after a later write has replicated; see {@link #confirmLeadership}.
+     */
+    public long closeTime(long least, Operation operation) {
+        return proposer.closeTime(least, primary().leadership(), operation);
+    }
+
+    /** Replicates an empty write, which fails if another member has become primary. */
+    public void confirmLeadership(PrimaryState primary, Operation operation) {
+        try (WriteUnit unit = begin(primary)) {
+            unit.commitChangesOf(unit, _ -> {}, operation);
+        }
+    }
+
+    /** Returns a list for changes that are examined but never committed. */
+    public ChangeList scratchChanges() {
+        return new ChangeList(proposer.wallMillis(), fromMigrate, format(), _ -> {});
+    }
+
+    ChangeList newChanges(PrimaryState primary) {
+        return new ChangeList(proposer.wallMillis(), fromMigrate, format(), primary.divergentKeys()::markFound);
+    }
+
+    Proposer proposer() {
+        return proposer;
+    }
+}
