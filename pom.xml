@@ -86,6 +86,7 @@
     <test.speed>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.speed>
     <!-- Test JVMs of the modules that would leave a core idle; ./ostraka test raises it. -->
     <test.forks>1</test.forks>
+    <test.order>alphabetical</test.order>
     <test.groups></test.groups>
     <test.excludedGroups>long,reference</test.excludedGroups>
   </properties>
@@ -158,7 +159,7 @@
           <configuration>
             <argLine>${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
             <systemPropertyVariables><ostraka.checked>true</ostraka.checked></systemPropertyVariables>
-            <runOrder>alphabetical</runOrder>
+            <runOrder>${test.order}</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>

@@ -67,14 +67,6 @@ fi
 mvn=${OSTRAKA_MAVEN:-mvn}
 command -v "$mvn" >/dev/null 2>&1 || { echo "ostraka: Maven not found. Install Maven 3.8.7 or newer so that 'mvn' is on the PATH." >&2; exit 1; }
 
-if [ "$clients" != 0 ] && ! wait "$clients"; then
-  cat tests/acceptance/target-npm.log >&2
-  echo "ostraka: the clients could not be installed from tests/acceptance/package-lock.json." >&2
-  [ "${CI:-}" = true ] && exit 1
-  export OSTRAKA_CLIENTS=absent
-fi
-rm -f tests/acceptance/target-npm.log
-
 log=$(mktemp)
 times=$(mktemp)
 huge_pages="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off"
@@ -85,6 +77,17 @@ maven() {
 if [ "$lint" = true ]; then
   # The linter needs all classes. Compiling them first lets it use the core that the chain of module tests leaves idle.
   maven -Dquick test-compile "$@" || exit
+fi
+
+if [ "$clients" != 0 ] && ! wait "$clients"; then
+  cat tests/acceptance/target-npm.log >&2
+  echo "ostraka: the clients could not be installed from tests/acceptance/package-lock.json." >&2
+  [ "${CI:-}" = true ] && exit 1
+  export OSTRAKA_CLIENTS=absent
+fi
+rm -f tests/acceptance/target-npm.log
+
+if [ "$lint" = true ]; then
   nice bash build-support/lint/check.sh > "$log.lint" 2>&1 &
   linter=$!
   # Incremental compilation would take each new jar for a changed dependency, and compile everything again.

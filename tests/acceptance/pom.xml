@@ -9,6 +9,8 @@
     <!-- The simulation says who runs virtual threads, for which the JDK has no public way yet. -->
     <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED</test.opens>
     <forkCount>${test.forks}</forkCount>
+    <!-- The slow upgrade tests start first, so that both JVMs finish at about the same time. -->
+    <test.order>reversealphabetical</test.order>
   </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>

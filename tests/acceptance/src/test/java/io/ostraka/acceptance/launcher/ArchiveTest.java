@@ -7,7 +7,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.file.Directories;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,15 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the release archives from a path with a space, in an empty environment. */
 @Timeout(900)
-@Tag("scaled")
+@Tag("long")
 class ArchiveTest {
-    /** The default suite saves the time of the optimizing compiler, without which Lucene leaves the vector API unused. */
-    private static final int JIT_LEVEL = TestSize.of(1, 4);
-
     @TempDir
     static Path directory;
 
@@ -42,14 +38,7 @@ class ArchiveTest {
     static void build() throws Exception {
         dist = Path.of(
                 System.getProperty("ostraka.dist", directory.resolve("dist").toString()));
-        if (kinds().size() == 1) {
-            run(List.of(
-                    "env",
-                    "JAVA_HOME=" + System.getProperty("java.home"),
-                    "bash",
-                    "../../packaging/package.sh",
-                    dist.toString()));
-        } else if (System.getProperty("ostraka.dist") == null) {
+        if (System.getProperty("ostraka.dist") == null) {
             run(List.of(
                     "sh",
                     "-ec",
@@ -59,14 +48,8 @@ class ArchiveTest {
         }
     }
 
-    /** The default suite packages only the portable archive, from the jars of its own build. */
-    static List<String> kinds() {
-        return List.of("portable", "linux")
-                .subList(0, System.getProperty("ostraka.dist") == null ? TestSize.of(1, 2) : 2);
-    }
-
     @ParameterizedTest
-    @MethodSource("kinds")
+    @ValueSource(strings = {"portable", "linux"})
     void runsAClusterAndTheTools(String kind) throws Exception {
         Path parent = Files.createDirectory(directory.resolve("unpacked " + kind));
         run(List.of(
@@ -85,8 +68,7 @@ class ArchiveTest {
                 .contains("db version")
                 .doesNotContain("incubator");
         assertThat(run(command(home, "mongos", "--version"))).contains("mongos version");
-        assertThat(run(command(home, "ostraka", "lab", TestSize.of(0, 1) == 0 ? "--help" : "--recipe=logs")))
-                .contains("key");
+        assertThat(run(command(home, "ostraka", "lab", "--recipe=logs"))).contains("key");
 
         Path log = parent.resolve("cluster.log");
         try (ChildProcess server = ChildProcess.startCommand(
@@ -115,9 +97,7 @@ class ArchiveTest {
                     "--encryptionKeyFile=" + Files.writeString(parent.resolve("backup.key"), "A".repeat(43))));
             assertThat(server.stop()).isZero();
         }
-        assertThat(log)
-                .content(StandardCharsets.UTF_8)
-                .contains("Java vector incubator API " + (JIT_LEVEL == 4 ? "enabled" : "can't be enabled"));
+        assertThat(log).content(StandardCharsets.UTF_8).contains("Java vector incubator API enabled");
     }
 
     private static void assertSbomListsEveryJar(Path home) throws Exception {
@@ -144,7 +124,6 @@ class ArchiveTest {
                                 "env",
                                 "-i",
                                 "OSTRAKA_JAVA_HOME=" + java,
-                                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=" + JIT_LEVEL,
                                 home.resolve("bin").resolve(program).toString()),
                         Stream.of(arguments))
                 .toList();

@@ -220,6 +220,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"9a0#-0000-4000-8000-000000000000", "#@mail.example"})
+    @Tag("long")
     void hashesARisingIdThatLooksRandomOrLikeText(String form) throws IOException {
         IntFunction<String> id =
                 i -> "_id: '" + form.replace("#", String.valueOf(10_000 + i * 1_237 % DOCUMENTS)) + "'";
@@ -236,6 +237,7 @@ class AdviceTest {
                 "_id: ObjectId('60%2$06x0000000000000000'), paidAt: {$date: %1$d}",
                 "_id: ObjectId('60%2$06x0000000000000000'), createdAt: {$date: %1$d}"
             })
+    @Tag("long")
     void doesNotTrustAMisleadingClock(String format) throws IOException {
         String key = "{serial: 1}";
         IntFunction<String> document = day -> "serial: " + day + ", "
@@ -278,6 +280,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'2026-03-01T10:00:0%d.%03dZ'", "177000000%d%03d", "177000%d%03d"})
+    @Tag("long")
     void findsAnImportByAStringOrNumericClock(String format) throws IOException {
         assertThat(analyze(
                                 i -> "_id: 'k" + random.nextLong() + "', createdAt: "
