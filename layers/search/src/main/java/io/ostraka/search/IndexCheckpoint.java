@@ -2,8 +2,8 @@ package io.ostraka.search;
 
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ record IndexCheckpoint(
         return new IndexCheckpoint(
                 position,
                 position.time(),
-                HexFormat.of().formatHex(new RecordStore(collection.ident()).start()),
+                HexFormat.of().formatHex(RecordSpan.all(collection).start()),
                 0,
                 built,
                 IndexFields.keyTag(collection));

@@ -2,14 +2,13 @@ package io.ostraka.search;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Directories;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.query.search.Mappings;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,7 +118,7 @@ final class IndexFeeder implements Closeable {
             for (long number : entry.numbers()) {
                 if (done.add(number)) {
                     Optional<RawDocument> document =
-                            view.locate(collection, number).flatMap(id -> view.document(collection, id));
+                            view.stored(collection).locate(number).flatMap(id -> view.document(collection, id));
                     if (document.isPresent()) {
                         put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
                         bytes += document.get().size();
@@ -144,14 +143,15 @@ final class IndexFeeder implements Closeable {
         if (!checkpoint.isScanning()) {
             return false;
         }
-        try (Rows records = new RecordStore(collection.ident()).sequentialRows(view.store())) {
-            boolean found = records.seek(HexFormat.of().parseHex(checkpoint.scanFrom()));
+        RecordSpan rest = RecordSpan.all(collection).fromPosition(HexFormat.of().parseHex(checkpoint.scanFrom()));
+        try (RecordCursor records = view.stored(collection).bulkScan(rest)) {
+            boolean found = records.next();
             int count = 0;
             for (long bytes = 0;
                     found && count < SearchMergePolicy.FLUSH_DOCUMENTS && bytes < STEP_BYTES;
                     found = records.next()) {
-                RawDocument document = RawDocument.of(records.value());
-                long number = RecordId.numberAtEnd(records.key());
+                RawDocument document = records.document();
+                long number = records.id().number();
                 BytesRef key = IndexFields.shardKey(collection, tag, document);
                 if (checkpoint.built()) {
                     writer.updateBinaryDocValue(IndexFields.number(number), IndexFields.SHARD_KEY, key);
@@ -161,7 +161,7 @@ final class IndexFeeder implements Closeable {
                 bytes += document.size();
                 count++;
             }
-            checkpoint = checkpoint.afterScanning(count, found ? records.key() : new byte[0], view);
+            checkpoint = checkpoint.afterScanning(count, found ? records.position() : new byte[0], view);
         }
         return true;
     }

@@ -173,7 +173,7 @@ final class SearchResults implements DocumentStream, Work {
         LeafReaderContext segment = segmentOf(hit);
         NumericDocValues numbers = DocValues.getNumeric(segment.reader(), IndexFields.NUMBER);
         long number = numbers.advanceExact(hit.doc - segment.docBase) ? numbers.longValue() : 0;
-        return (number > 0 ? snapshot.view.locate(collection, number) : Optional.<RecordId>empty())
+        return (number > 0 ? snapshot.view.stored(collection).locate(number) : Optional.<RecordId>empty())
                 .flatMap(id -> snapshot.view.document(collection, id))
                 .orElseThrow(
                         () -> new CorruptIndexException("Record " + number + " does not exist", index.spec.name()));

@@ -135,9 +135,10 @@ class LuceneSearchTest {
         SearchIndexSpec spec = new SearchIndexSpec(
                 "default", SearchIndexSpec.TEXT, BsonDocument.parse("{mappings: {dynamic: true}}"), version);
         CollectionEntry entry = collection();
-        var _ = member.collections().change(NAMESPACE, operation(), (_, _, changes) -> {
-            changes.catalog(new CatalogChange.SetOptions(
-                    entry.ident(), SearchIndexSpec.replaceIn(entry.options(), List.of(spec))));
+        var _ = member.collections().change(NAMESPACE, operation(), (unit, _) -> {
+            unit.changes()
+                    .catalog(new CatalogChange.SetOptions(
+                            entry.ident(), SearchIndexSpec.replaceIn(entry.options(), List.of(spec))));
             return true;
         });
         return spec;

@@ -151,7 +151,6 @@ public final class ShardServer implements AutoCloseable {
         resharder = new Resharder(moving, this::identity);
         splitter = new Splitter(
                 member.views(),
-                member.engine(),
                 member.background(),
                 refresher,
                 config,
@@ -303,7 +302,7 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(mover.commands());
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
-        all.add(SplitCommand.sizes(member.views(), member.engine()));
+        all.add(SplitCommand.sizes(member.views()));
         all.add(DataSizesCommand.of(
                 member.views(),
                 () -> member.diskMonitor().status().spareBytes(),

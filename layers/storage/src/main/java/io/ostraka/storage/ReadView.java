@@ -281,6 +281,11 @@ public final class ReadView implements AutoCloseable {
         open.remove(rows);
     }
 
+    /** Estimates the present size of a range of keys, whatever this snapshot's age. */
+    public long estimatedBytes(Family family, byte[] from, byte[] to) {
+        return engine.estimatedBytes(family, from, to);
+    }
+
     /** How many rows had been written when this was opened, as RocksDB counts: two views of one number see the same. */
     public long sequence() {
         return sequence;

@@ -46,11 +46,6 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
         return order().isPresent() && order().get().kind() == RecordOrder.Kind.KEY;
     }
 
-    /** Whether records can be found by their numbers, which those of an ordered time series cannot. */
-    default boolean findsNumbers() {
-        return order().isEmpty() || hasLocators();
-    }
-
     /** Whether all records are sorted by series and time, so that they can be sealed. */
     default boolean isInSeriesOrder() {
         return order().isPresent() && order().get().kind() == RecordOrder.Kind.SERIES;
@@ -129,6 +124,14 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
                 .putLong(uuid().getLeastSignificantBits())
                 .array();
         return new BsonBinary((byte) 4, bytes);
+    }
+
+    /** Completes a key pattern that a client names: with the shard key's options if it is that key, or with the hash function. */
+    default ShardKey resolveKey(ShardKey named) {
+        return ownership()
+                .map(Ownership::key)
+                .filter(own -> own.withDefaults(new BsonDocument()).equals(named))
+                .orElseGet(() -> hashVersion().map(named::withHashVersion).orElse(named));
     }
 
     /** The hash function shared by this collection's hashed shard key and indexes; empty if it has neither. */

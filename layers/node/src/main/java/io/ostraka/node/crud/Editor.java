@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
@@ -387,7 +388,7 @@ public final class Editor {
     }
 
     /** Finds the records to which shard key updates have moved documents since a snapshot. */
-    private List<Lookup.Found> relocated(View scanned, CollectionEntry collection, List<RawDocument> documents) {
+    private List<StoredRecord> relocated(View scanned, CollectionEntry collection, List<RawDocument> documents) {
         try (View now = views.open()) {
             return documents.stream()
                     .flatMap(document ->

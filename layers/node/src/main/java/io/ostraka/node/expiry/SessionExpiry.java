@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.OutcomeCleaner;
 import io.ostraka.node.view.View;
@@ -13,7 +14,6 @@ import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,9 +99,9 @@ public final class SessionExpiry implements Runnable {
             if (collection.isEmpty()) {
                 return 0;
             }
-            try (Rows rows = view.records(collection.get())) {
-                for (boolean on = rows.first(); on; on = rows.next()) {
-                    SessionRecord record = SessionRecord.of(RawDocument.of(rows.value()));
+            try (RecordCursor rows = view.stored(collection.get()).scan()) {
+                while (rows.next()) {
+                    SessionRecord record = SessionRecord.of(rows.document());
                     if (record.wallMillis() < before) {
                         old.add(record.lsid());
                     }

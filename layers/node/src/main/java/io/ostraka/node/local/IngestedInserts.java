@@ -6,6 +6,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.PostImage;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Family;
@@ -50,7 +51,7 @@ final class IngestedInserts {
         return Optional.ofNullable(view.store().stored(Family.RECORDS, key))
                 .map(RawDocument::of)
                 .filter(document -> Arrays.equals(idOf(document, collection).bytes(), id.bytes()))
-                .or(() -> Lookup.all(view, collection, id).stream().findFirst().map(Lookup.Found::document));
+                .or(() -> Lookup.all(view, collection, id).stream().findFirst().map(StoredRecord::document));
     }
 
     private static KeyString idOf(RawDocument document, CollectionEntry collection) {

@@ -14,6 +14,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
@@ -352,7 +353,7 @@ public final class MigrationWriter {
 
         private void storeNew(CollectionEntry collection, RawDocument row) {
             KeyString id = KeyString.of(row.get("_id"));
-            Optional<Lookup.Found> had = Lookup.byId(view, collection, id);
+            Optional<StoredRecord> had = Lookup.byId(view, collection, id);
             if (had.isPresent()) {
                 RawDocument before = had.get().document();
                 List<DocumentKeys> keys = units.indexer().keys(collection, row);

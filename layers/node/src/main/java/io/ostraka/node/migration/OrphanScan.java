@@ -3,9 +3,10 @@ package io.ostraka.node.migration;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordWatch;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,16 +50,18 @@ public final class OrphanScan implements AutoCloseable {
         watch.close();
         watch = views.watchRecords(collection);
         bytesRead = 0;
-        try (View view = views.open()) {
-            ended = unread.scan(view, (id, document) -> {
+        try (View view = views.open();
+                RecordCursor records = view.stored(collection).bulkScan(unread)) {
+            while (bytesRead < BUFFER_BYTES && records.next()) {
+                RecordId id = records.id();
+                RawDocument document = records.document();
                 buffer.put(id, document);
                 bytesRead += (long) RECORD_OVERHEAD_BYTES + id.toByteArray().length + document.size();
-                return bytesRead < BUFFER_BYTES;
-            });
+            }
         }
+        ended = bytesRead < BUFFER_BYTES;
         if (!ended) {
-            unread = unread.after(
-                    new RecordStore(collection.ident()).key(buffer.lastEntry().getKey()));
+            unread = unread.after(buffer.lastEntry().getKey());
         }
     }
 

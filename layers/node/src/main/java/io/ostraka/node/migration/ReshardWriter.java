@@ -11,6 +11,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
@@ -22,8 +23,6 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.KeyLookup;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -295,11 +294,10 @@ public final class ReshardWriter {
         void store(Namespace name, RawDocument progress) {
             CollectionEntry collection = view.catalog().get(name);
 
-            try (Rows rows = view.records(collection)) {
-                if (rows.first()) {
+            try (RecordCursor rows = view.stored(collection).scan()) {
+                if (rows.next()) {
                     // The only document, which has the same _id.
-                    changes.replaceInternal(
-                            collection, RecordStore.recordId(rows.key()), RawDocument.of(rows.value()), progress);
+                    changes.replaceInternal(collection, rows.id(), rows.document(), progress);
                 } else {
                     unit.insertInternal(collection, progress);
                 }

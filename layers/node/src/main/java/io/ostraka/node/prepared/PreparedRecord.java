@@ -6,7 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.ProposalCodec;
-import io.ostraka.node.view.Lookup;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
@@ -88,7 +88,7 @@ public record PreparedRecord(View view, RawDocument document) {
     }
 
     /** Returns the documents of {@code config.preparedParts} that hold a field. */
-    public List<Lookup.Found> parts(String field) {
+    public List<StoredRecord> parts(String field) {
         RawCursor count = document.find(field);
         return IntStream.range(0, count.isNumber() ? count.int32() : 0)
                 .mapToObj(part -> PreparedRows.find(

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.PreparedTransaction;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class PreparedRows {
 
     private PreparedRows() {}
 
-    public static Optional<Lookup.Found> find(View view, Namespace namespace, RawDocument id) {
+    public static Optional<StoredRecord> find(View view, Namespace namespace, RawDocument id) {
         return view.catalog()
                 .find(namespace)
                 .flatMap(collection -> Lookup.byId(view, collection, KeyString.of(id.toBson())));

@@ -7,6 +7,7 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.RecordOrder;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.View;
@@ -17,8 +18,6 @@ import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import io.ostraka.storage.Seal;
 import java.time.Duration;
 import java.util.List;
@@ -74,9 +73,9 @@ final class SeriesConverter {
 
     private static boolean lists(View view, CollectionEntry tasks, CollectionEntry series) {
         BsonString name = new BsonString(series.namespace().toString());
-        try (Rows rows = view.records(tasks)) {
-            for (boolean found = rows.first(); found; found = rows.next()) {
-                RawDocument task = RawDocument.of(rows.value());
+        try (RecordCursor rows = view.stored(tasks).scan()) {
+            while (rows.next()) {
+                RawDocument task = rows.document();
                 if (name.equals(task.get("ns")) || series.uuidValue().equals(task.get("uuid"))) {
                     return true;
                 }
@@ -93,16 +92,14 @@ final class SeriesConverter {
             changes.catalog(order(series, RecordOrder.Kind.CONVERTING));
             return;
         }
-        try (Rows rows = unit.snapshot().records(series)) {
+        try (RecordCursor rows = unit.snapshot().stored(series).scan()) {
             int moved = 0;
-            for (boolean found = rows.first();
-                    found && moved < STEP_DOCUMENTS && changes.bytes() < WriteLimits.PROPOSAL_BYTES;
-                    found = rows.next(), moved++) {
-                RecordId id = RecordStore.recordId(rows.key());
+            for (; moved < STEP_DOCUMENTS && changes.bytes() < WriteLimits.PROPOSAL_BYTES && rows.next(); moved++) {
+                RecordId id = rows.id();
                 if (id.hasOrderKey()) {
                     break;
                 }
-                RawDocument document = RawDocument.of(rows.value());
+                RawDocument document = rows.document();
                 List<DocumentKeys> keys = unit.keys(series, document);
                 changes.deleteCopy(series, id, document, keys);
                 changes.insertCopy(series, unit.primary().nextRecord(series, document), document, keys);

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -67,7 +68,7 @@ public final class ResultParts {
         }
     }
 
-    private static Optional<Lookup.Found> find(View view, SessionRecord record, int part) {
+    private static Optional<StoredRecord> find(View view, SessionRecord record, int part) {
         return Lookup.byId(
                 view, view.catalog().get(ReservedCollections.TRANSACTION_PARTS), KeyString.of(id(record, part)));
     }

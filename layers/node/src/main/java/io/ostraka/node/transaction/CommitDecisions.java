@@ -7,14 +7,13 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,9 +128,9 @@ public final class CommitDecisions {
         List<Decision> all = new ArrayList<>();
         try (View view = views.open()) {
             view.find(PreparedRows.COORDINATORS).ifPresent(collection -> {
-                try (Rows rows = view.records(collection)) {
-                    for (boolean valid = rows.first(); valid; valid = rows.next()) {
-                        all.add(Decision.parse(RecordStore.recordId(rows.key()), RawDocument.of(rows.value())));
+                try (RecordCursor rows = view.stored(collection).scan()) {
+                    while (rows.next()) {
+                        all.add(Decision.parse(rows.id(), rows.document()));
                     }
                 }
             });

@@ -15,6 +15,9 @@ import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Lookup;
@@ -24,9 +27,6 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.Indexer;
-import io.ostraka.storage.Keys;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +83,7 @@ public final class GlobalIndexWriter {
     /** Locks the entry even if it stays as it is, because a build may have written it since the snapshot. */
     private boolean write(CollectionEntry entries, EntryChanges.Kind kind, GlobalIndexEntry entry) {
         boolean removes = kind == EntryChanges.Kind.REMOVE;
-        Lookup.Found stored = Lookup.byId(transaction.view(), entries, KeyString.of(entry.id()))
+        StoredRecord stored = Lookup.byId(transaction.view(), entries, KeyString.of(entry.id()))
                 .orElse(null);
         if (stored == null) {
             if (removes) {
@@ -119,17 +119,19 @@ public final class GlobalIndexWriter {
         try (View now = views.open()) {
             last = Math.min(request.position().last(), now.highestNumber(collection));
         }
-        try (Rows records = transaction.view().records(collection)) {
-            RecordId position = request.position().record();
-
-            boolean valid = records.seek(Keys.after(new RecordStore(collection.ident()).key(position)));
+        RecordId position = request.position().record();
+        try (RecordCursor records = transaction
+                .view()
+                .stored(collection)
+                .scan(RecordSpan.all(collection).after(position))) {
+            boolean valid = records.next();
             long bytes = 0;
             int count = 0;
             while (valid
                     && count < SCAN_DOCUMENTS
                     && bytes + transaction.entryChanges().bytes() < SCAN_BYTES) {
-                RecordId id = RecordStore.recordId(records.key());
-                RawDocument document = RawDocument.of(records.value());
+                RecordId id = records.id();
+                RawDocument document = records.document();
                 // The writers of later records have added their entries.
                 boolean predates = id.number() <= last;
                 if (predates && View.owns(collection, document)) {

@@ -1,16 +1,16 @@
 package io.ostraka.node.transaction;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** One pass that deletes the expired outcomes of prepared transactions. Not thread-safe. */
@@ -19,7 +19,7 @@ public final class OutcomeCleaner {
     private final WriteUnits units;
 
     /** Lets the next batch skip the tombstones of the previous ones. */
-    private Optional<byte[]> resumeKey = Optional.empty();
+    private RecordId lastDeleted = RecordId.START;
 
     public OutcomeCleaner(WriteUnits units) {
         this.units = units;
@@ -34,16 +34,15 @@ public final class OutcomeCleaner {
                 return 0;
             }
             int count = 0;
-            try (Rows rows = view.records(outcomes)) {
-                for (boolean valid = rows.seek(resumeKey.orElseGet(new RecordStore(outcomes.ident())::start));
-                        valid && count < WriteLimits.PROPOSAL_DOCUMENTS;
-                        valid = rows.next()) {
-                    RawDocument outcome = RawDocument.of(rows.value());
+            try (RecordCursor records =
+                    view.stored(outcomes).scan(RecordSpan.all(outcomes).after(lastDeleted))) {
+                while (count < WriteLimits.PROPOSAL_DOCUMENTS && records.next()) {
+                    RawDocument outcome = records.document();
                     if (outcome.find("at").int64() >= before) {
                         break;
                     }
-                    unit.deleteInternal(outcomes, RecordStore.recordId(rows.key()), outcome);
-                    resumeKey = Optional.of(rows.key());
+                    lastDeleted = records.id();
+                    unit.deleteInternal(outcomes, lastDeleted, outcome);
                     count++;
                 }
             }

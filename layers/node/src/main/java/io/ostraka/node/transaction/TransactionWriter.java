@@ -19,6 +19,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.Selection;
@@ -40,7 +41,6 @@ import io.ostraka.node.write.WriteError;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.KeyLookup;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -547,8 +547,8 @@ public final class TransactionWriter {
     }
 
     private boolean hasDocuments(CollectionEntry collection) {
-        try (Rows rows = transaction.view().records(collection)) {
-            return rows.first();
+        try (RecordCursor rows = transaction.view().stored(collection).scan()) {
+            return rows.next();
         }
     }
 }

@@ -107,7 +107,7 @@ public final class CollectionSource implements TailedSource {
         if (!backwards) {
             return recordsAfter(Optional.empty());
         }
-        Rows rows = view.records(collection);
+        Rows rows = new RecordStore(collection.ident()).rows(view.store());
         return new Walk<>() {
             private boolean started;
             private boolean ended;

@@ -2,15 +2,13 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.storage.KeyLookup;
-import io.ostraka.storage.RecordStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,9 +17,6 @@ import org.bson.BsonType;
 
 /** Documents by a key that names one. */
 public final class Lookup {
-    /** A document and where it is. */
-    public record Found(RecordId id, RawDocument document) {}
-
     private Lookup() {}
 
     /** Whether values of a type equal values of their own kind only: no pattern, no null, no array, no document. */
@@ -33,18 +28,18 @@ public final class Lookup {
     }
 
     /** The same as {@link #byId} where it is a query's plan: it counts as a use of the index. */
-    static Optional<Found> planned(View view, ReadableCollection collection, KeyString id) {
+    static Optional<StoredRecord> planned(View view, ReadableCollection collection, KeyString id) {
         view.used(collection.idIndex());
-        Optional<Found> found = byId(view, collection, id);
+        Optional<StoredRecord> found = byId(view, collection, id);
         found.ifPresent(one -> view.sampler(collection).found(one.document()));
         return found;
     }
 
     /** The same as {@link #all} where it is a query's plan. */
-    public static List<Found> allPlanned(View view, ReadableCollection collection, KeyString id) {
+    public static List<StoredRecord> allPlanned(View view, ReadableCollection collection, KeyString id) {
         view.used(collection.idIndex());
-        List<Found> all = all(view, collection, id);
-        for (Found found : all) {
+        List<StoredRecord> all = all(view, collection, id);
+        for (StoredRecord found : all) {
             KeySampler.Reader sampler = view.sampler(collection);
             sampler.found(sampler.examined(found.document()));
         }
@@ -60,25 +55,25 @@ public final class Lookup {
     }
 
     /** All owned documents of an {@code _id}. */
-    public static List<Found> all(View view, ReadableCollection collection, KeyString id) {
+    public static List<StoredRecord> all(View view, ReadableCollection collection, KeyString id) {
         if (isUnique(collection)) {
             return byId(view, collection, id).stream().toList();
         }
-        List<Found> all = new ArrayList<>(1);
+        List<StoredRecord> all = new ArrayList<>(1);
         try (KeyLookup equal = view.lookup(collection.idIndex())) {
             for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
                 RecordId record = equal.record();
                 view.document(collection, record)
                         .filter(found -> View.owns(collection, found))
-                        .ifPresent(found -> all.add(new Found(record, found)));
+                        .ifPresent(found -> all.add(new StoredRecord(record, found)));
             }
         }
         return all;
     }
 
     /** The owned document of an {@code _id}; any of them where it is not {@linkplain #isUnique unique}. */
-    public static Optional<Found> byId(View view, ReadableCollection collection, KeyString id) {
-        Optional<Found> guessed = guessed(view, collection, id);
+    public static Optional<StoredRecord> byId(View view, ReadableCollection collection, KeyString id) {
+        Optional<StoredRecord> guessed = guessed(view, collection, id);
         if (guessed.isPresent()) {
             return guessed;
         }
@@ -90,7 +85,7 @@ public final class Lookup {
                         view.document(collection, record).filter(found -> View.owns(collection, found));
                 if (document.isPresent()) {
                     view.found().found(collection.ident(), id, record);
-                    return Optional.of(new Found(record, document.get()));
+                    return Optional.of(new StoredRecord(record, document.get()));
                 }
             }
             return Optional.empty();
@@ -101,32 +96,14 @@ public final class Lookup {
      * The document where this {@code _id} was found last, if it still is the one. Strings under a collation have keys that do not
      * come from the document alone, and are looked for in the index.
      */
-    private static Optional<Found> guessed(View view, ReadableCollection collection, KeyString id) {
-        if (!collection.collation().isSimple() || !collection.findsNumbers()) {
+    private static Optional<StoredRecord> guessed(View view, ReadableCollection collection, KeyString id) {
+        if (!collection.collation().isSimple()) {
             return Optional.empty();
         }
         return view.found()
                 .guess(collection.ident(), id)
-                .flatMap(numbered -> byNumber(view, collection, numbered))
+                .flatMap(numbered -> view.stored(collection).getIfCheap(numbered.number()))
                 .filter(found -> isOf(found.document(), id) && View.owns(collection, found.document()));
-    }
-
-    /** In key order, only the cache finds a record by its number faster than the index would. */
-    private static Optional<Found> byNumber(View view, ReadableCollection collection, RecordId numbered) {
-        Optional<RecordOrder> order = collection.order();
-        if (order.isEmpty()) {
-            return view.document(collection, numbered).map(document -> new Found(numbered, document));
-        }
-        byte[] cached = view.store().cachedRecord(collection.ident(), numbered.number());
-        if (cached == null) {
-            return Optional.empty();
-        }
-        RawDocument document = RawDocument.of(cached);
-        RecordId id = RecordId.of(order.get().keyOf(document).bytes(), numbered.number());
-        if (CheckedMode.ENABLED) {
-            view.store().checkCached(new RecordStore(collection.ident()).key(id), cached);
-        }
-        return Optional.of(new Found(id, document));
     }
 
     private static boolean isOf(RawDocument document, KeyString id) {

@@ -5,6 +5,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.query.index.IndexKeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class OrphanCheck {
 
     /** Returns empty if there is no index to consult. */
     private static Optional<Boolean> findsOrphan(View view, ReadableCollection collection, Ownership ownership) {
-        return KeyWalk.supporting(collection, ownership.key())
+        return ShardKeyIndex.choose(collection, ownership.key())
                 .filter(IndexEntry::hasCurrentKeys)
                 .map(index -> {
                     try (IndexRangeScan scan = new IndexRangeScan(view, index, gaps(ownership), false, false)) {

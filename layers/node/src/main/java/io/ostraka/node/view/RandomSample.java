@@ -2,12 +2,13 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.RecordsByNumber;
+import io.ostraka.node.layout.StoredCollection;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
-import io.ostraka.storage.RecordStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,22 +50,23 @@ final class RandomSample {
         long population = view.totals(collection).owned();
         long probes = population / DOCUMENTS_PER_PROBE;
         Set<RecordId> drawn = new LinkedHashSet<>();
-        if (!collection.findsNumbers()) {
+        StoredCollection stored = view.stored(collection);
+        Optional<RecordsByNumber> byNumber = stored.byNumber();
+        if (byNumber.isEmpty()) {
             if (sample.count() > probes || !view.hasNoOrphans(collection)) {
                 return Optional.empty();
             }
-            PositionSample.draw(
-                    view,
-                    collection,
-                    sample.count(),
-                    selection.context().splitRandom()::nextLong,
-                    selection.context().interruption()::check,
-                    rows -> drawn.add(RecordStore.recordId(rows.key())));
+            stored.sampler()
+                    .drawByPosition(
+                            sample.count(),
+                            selection.context().splitRandom()::nextLong,
+                            selection.context().interruption()::check,
+                            record -> drawn.add(record.id()));
             List<RecordId> shuffled = new ArrayList<>(drawn);
             Collections.shuffle(shuffled, selection.context().splitRandom());
             return fetch(shuffled, sample, population, rest);
         }
-        try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
+        try (RecordsByNumber numbers = byNumber.get()) {
             long first = numbers.first();
             if (sample.count() > probes || first == 0) {
                 return Optional.empty();
@@ -77,10 +79,8 @@ final class RandomSample {
                     return Optional.empty();
                 }
                 selection.context().interruption().check();
-                view.locate(collection, random.nextLong(first, last + 1))
-                        .filter(id -> view.document(collection, id)
-                                .filter(source::owns)
-                                .isPresent())
+                stored.locate(random.nextLong(first, last + 1))
+                        .filter(id -> stored.get(id).filter(source::owns).isPresent())
                         .ifPresent(drawn::add);
             }
         }

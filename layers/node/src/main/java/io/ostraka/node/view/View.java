@@ -16,13 +16,12 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.heat.KeySampler;
+import io.ostraka.node.layout.StoredCollection;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.storage.Family;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.List;
 import java.util.Map;
@@ -122,19 +121,14 @@ public final class View implements AutoCloseable {
                         .filter(each -> each.entry().ident() == collection.ident());
     }
 
-    /** A document by its RecordId, owned or not. */
-    public Optional<RawDocument> document(ReadableCollection collection, RecordId id) {
-        byte[] bytes = new RecordStore(collection.ident()).get(store, id);
-        return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
+    /** Returns the records of a collection, including its orphans. */
+    public StoredCollection stored(ReadableCollection collection) {
+        return new StoredCollection(store, collection);
     }
 
-    /** Returns the ID that the record with a number has, if it exists. See {@link RecordsByNumber} for past snapshots. */
-    public Optional<RecordId> locate(ReadableCollection collection, long number) {
-        RecordId numbered = RecordId.of(number);
-        return collection.order().isEmpty()
-                ? Optional.of(numbered)
-                : Optional.ofNullable(store.get(Family.INDEX, new RecordStore(collection.ident()).key(numbered)))
-                        .map(key -> RecordId.of(key, number));
+    /** Returns a document by its record ID, even if it is an orphan. */
+    public Optional<RawDocument> document(ReadableCollection collection, RecordId id) {
+        return stored(collection).get(id);
     }
 
     /** Whether the counters match the documents. They include a prepared transaction only from when it was applied. */
@@ -157,11 +151,6 @@ public final class View implements AutoCloseable {
     /** The counters of the oplog: proposals that have rows there, and the bytes of those. */
     public Totals oplogTotals() {
         return MetaRows.totals(store, Change.OPLOG);
-    }
-
-    /** All records in RecordId order, owned or not; before the first. */
-    public Rows records(ReadableCollection collection) {
-        return new RecordStore(collection.ident()).rows(store);
     }
 
     /** All entries of an index in key order, of owned documents or not; before the first. */

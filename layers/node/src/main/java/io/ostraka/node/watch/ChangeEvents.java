@@ -12,6 +12,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.UpdatedPaths;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.Arrays;
@@ -149,7 +150,7 @@ final class ChangeEvents {
         List<RawDocument> equal = Lookup.all(
                         view, collection, collection.collation().key(id))
                 .stream()
-                .map(Lookup.Found::document)
+                .map(StoredRecord::document)
                 .toList();
         if (equal.size() < 2) {
             return equal.stream().findFirst();

@@ -6,9 +6,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -56,13 +55,13 @@ public final class CappedEviction {
         int evicted = 0;
         long fullBytes = changes.bytes() + WriteLimits.PROPOSAL_KEY_BYTES;
         changes.setStatement(Optional.empty());
-        try (Rows rows = view.records(collection)) {
-            for (boolean valid = rows.first(); valid && limits.isOver(bytes, count); valid = rows.next()) {
+        try (RecordCursor rows = view.stored(collection).scan()) {
+            while (rows.next() && limits.isOver(bytes, count)) {
                 if (evicted++ == WriteLimits.PROPOSAL_DOCUMENTS || changes.bytes() > fullBytes) {
                     return true;
                 }
-                RecordId id = RecordStore.recordId(rows.key());
-                RawDocument document = RawDocument.of(rows.value());
+                RecordId id = rows.id();
+                RawDocument document = rows.document();
                 changes.delete(
                         collection, id, document, unit.keys(collection, document), View.owns(collection, document));
                 bytes -= document.size();

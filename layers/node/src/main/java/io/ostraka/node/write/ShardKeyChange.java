@@ -5,6 +5,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
@@ -59,7 +60,7 @@ public final class ShardKeyChange {
     public List<RecordId> conflicts(View view) {
         return Lookup.all(view, collection, id).stream()
                 .filter(found -> Arrays.equals(pattern.keyOfStored(found.document()), newKey))
-                .map(Lookup.Found::id)
+                .map(StoredRecord::id)
                 .toList();
     }
 

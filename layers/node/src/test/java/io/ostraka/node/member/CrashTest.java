@@ -3,13 +3,12 @@ package io.ostraka.node.member;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.CheckedMode;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.Rows;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -62,9 +61,9 @@ class CrashTest {
 
     private static Map<Integer, Integer> groups(View view, CollectionEntry users) {
         Map<Integer, Integer> groups = new TreeMap<>();
-        try (Rows rows = view.records(users)) {
-            for (boolean on = rows.first(); on; on = rows.next()) {
-                groups.merge(RawDocument.of(rows.value()).find("group").int32(), 1, Integer::sum);
+        try (RecordCursor rows = view.stored(users).scan()) {
+            while (rows.next()) {
+                groups.merge(rows.document().find("group").int32(), 1, Integer::sum);
             }
         }
         return groups;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -75,6 +76,6 @@ class LookupTest {
 
     private static Optional<RawDocument> find(View view, String id) {
         KeyString key = KeyString.of(BsonDocument.parse("{_id: " + id + "}").get("_id"));
-        return Lookup.byId(view, view.catalog().get(USERS), key).map(Lookup.Found::document);
+        return Lookup.byId(view, view.catalog().get(USERS), key).map(StoredRecord::document);
     }
 }

@@ -11,6 +11,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
@@ -50,7 +51,7 @@ class MemberTest {
         try (View view = test.member().view()) {
             return view.find(USERS)
                     .flatMap(users -> Lookup.byId(view, users, KeyString.of(id)))
-                    .map(Lookup.Found::document);
+                    .map(StoredRecord::document);
         }
     }
 

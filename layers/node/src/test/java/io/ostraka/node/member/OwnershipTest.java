@@ -26,12 +26,12 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.crud.Editor;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Edit;
@@ -485,9 +485,11 @@ class OwnershipTest {
                 .isEqualTo(1);
         List<RecordId> seen = new ArrayList<>();
         try (View view = test.member().view();
-                KeyWalk walk = new KeyWalk(view, view.catalog().get(USERS), KEY, range(0, 100))) {
-            while (walk.next()) {
-                seen.add(walk.recordId());
+                RecordCursor records = view.stored(view.catalog().get(USERS))
+                        .requireShardKeyIndex(KEY)
+                        .scan(range(0, 100), Optional.empty())) {
+            while (records.next()) {
+                seen.add(records.id());
             }
         }
         assertThat(seen).hasSize(4);

@@ -19,13 +19,13 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -119,9 +119,9 @@ class OrphanPurgeTest {
 
     private Map<RecordId, RawDocument> records(View view) {
         Map<RecordId, RawDocument> found = new TreeMap<>();
-        try (Rows rows = view.records(collection)) {
-            for (boolean more = rows.first(); more; more = rows.next()) {
-                found.put(RecordStore.recordId(rows.key()), RawDocument.of(rows.value()));
+        try (RecordCursor rows = view.stored(collection).scan()) {
+            while (rows.next()) {
+                found.put(rows.id(), rows.document());
             }
         }
         return found;

@@ -10,13 +10,13 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.Rows;
 import io.ostraka.storage.SeriesCursor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,10 +92,10 @@ class SeriesSealerTest {
 
     private void assertIntact(TestMember test) {
         try (View view = test.member().views().open();
-                Rows rows = view.records(view.catalog().get(SERIES))) {
+                RecordCursor rows = view.stored(view.catalog().get(SERIES)).scan()) {
             Set<RawDocument> missing = new HashSet<>(expected);
-            for (boolean found = rows.first(); found; found = rows.next()) {
-                assertThat(missing.remove(RawDocument.of(rows.value()))).isTrue();
+            while (rows.next()) {
+                assertThat(missing.remove(rows.document())).isTrue();
             }
             assertThat(missing).isEmpty();
             assertThat(new Validation(

@@ -12,13 +12,13 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.NewDocument;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -117,9 +117,9 @@ public final class MemberStore implements CatalogStore {
             if (entry.isEmpty()) {
                 return found;
             }
-            try (Rows rows = view.records(entry.get())) {
-                for (boolean on = rows.first(); on; on = rows.next()) {
-                    RawDocument document = RawDocument.of(rows.value());
+            try (RecordCursor rows = view.stored(entry.get()).scan()) {
+                while (rows.next()) {
+                    RawDocument document = rows.document();
                     boolean matches = filter.entrySet().stream()
                             .allMatch(field -> field.getValue().equals(document.get(field.getKey())));
                     if (matches) {

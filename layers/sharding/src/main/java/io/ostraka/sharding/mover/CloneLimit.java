@@ -3,7 +3,6 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -35,7 +34,7 @@ public final class CloneLimit {
     public Bounds included(View view, CollectionEntry collection) {
         return bounds.updateAndGet(known -> known.or(() -> Optional.of(new Bounds(
                         view.highestNumber(collection),
-                        new RecordStore(collection.ident()).last(view.store()).orElse(RecordId.START)))))
+                        view.stored(collection).lastId().orElse(RecordId.START)))))
                 .orElseThrow();
     }
 }

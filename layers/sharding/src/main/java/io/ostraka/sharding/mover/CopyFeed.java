@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.layout.DocumentBatch;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -41,7 +42,7 @@ public abstract class CopyFeed {
     }
 
     /** Collects one batch of a clone. */
-    protected static final class Collector {
+    protected static final class Collector implements DocumentBatch {
         /** What an array element adds to a document's size in the reply. */
         private static final int ELEMENT_BYTES = 16;
 
@@ -53,11 +54,12 @@ public abstract class CopyFeed {
             bytesLeft = bytes;
         }
 
-        int bytesLeft() {
+        @Override
+        public long bytesLeft() {
             return bytesLeft;
         }
 
-        /** Records an examined position, with its document if the recipient gets it. Returns whether there is room for more. */
+        @Override
         public boolean add(byte[] position, Optional<RawDocument> document) {
             last = position;
             if (document.isPresent()) {

@@ -6,12 +6,12 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.DivergentKeys;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.sharding.catalog.MovePlan;
-import io.ostraka.storage.RecordScan;
-import io.ostraka.storage.RecordStore;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -63,24 +63,23 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
             checkRunning.run();
             long began = parts.clock().nanos();
             try (View view = parts.views().open();
-                    RecordScan records =
-                            new RecordScan(view.store(), new RecordStore(collection.ident()), after).withoutCaching()) {
+                    RecordCursor records = view.stored(collection)
+                            .bulkScan(RecordSpan.all(collection).after(after))) {
                 var included = limit.included(view, collection);
                 int bytes = 0;
                 while (bytes < BATCH_BYTES) {
-                    byte[] next = records.next();
-                    if (next == null || included.endsAt(records.id())) {
+                    if (!records.next() || included.endsAt(records.id())) {
                         if (complete) {
                             known.markScanned(collection, key);
                         }
                         return;
                     }
-                    RawDocument document = RawDocument.of(next);
+                    RawDocument document = records.document();
                     if (key.divergentIndexKey(document).isPresent()) {
                         known.markFound(collection);
                         check(collection, key, document);
                     }
-                    bytes += next.length;
+                    bytes += document.size();
                 }
                 after = records.id();
             }

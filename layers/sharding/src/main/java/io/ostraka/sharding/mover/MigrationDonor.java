@@ -17,6 +17,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.View;
@@ -31,7 +32,6 @@ import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
 import io.ostraka.sharding.remote.Interruptions;
-import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationDonorState;
@@ -265,7 +265,7 @@ final class MigrationDonor {
         if (ownership.blocked().overlaps(range)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range is being changed by another operation");
         }
-        if (KeyIndex.of(entry, ownership.key()).isEmpty()) {
+        if (ShardKeyIndex.choose(entry, ownership.key()).isEmpty()) {
             throw INVALID_OPTIONS.because(
                     "'%s' has no index that begins with the shard key %s and can be used to move documents",
                     plan.namespace(), ownership.key());

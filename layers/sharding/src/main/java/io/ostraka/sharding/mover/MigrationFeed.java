@@ -15,15 +15,15 @@ import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Difference;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
-import io.ostraka.sharding.shard.KeyIndex;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -62,15 +62,13 @@ final class MigrationFeed extends CopyFeed {
         checkScannable(entry, key);
         Predicate<RecordId> included = donation.cloneLimit().included(view, entry);
         if (entry.capped().isPresent()) {
-            return inInsertionOrder(
-                    view,
-                    entry,
-                    after,
-                    (position, id) ->
-                            batch.add(position, included.test(id) ? view.document(entry, id) : Optional.empty()));
+            return scanCapped(view, entry, after, included, batch);
         }
-
-        return new RangeReader(view, entry, donation.range(), included, batch).read(key, after, parts.clock());
+        return view.stored(entry)
+                .byShardKey(key)
+                .orElseThrow(
+                        () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
+                .read(donation.range(), after, included, batch, parts.clock());
     }
 
     /** Earlier releases could shard a moved collection in which the scan finds the wrong documents for a range. */
@@ -90,15 +88,15 @@ final class MigrationFeed extends CopyFeed {
         }
     }
 
-    private static boolean inInsertionOrder(
-            View view, CollectionEntry entry, Optional<byte[]> after, KeyIndex.Visitor visitor) {
-        try (Rows rows = view.records(entry)) {
-            boolean on = after.isPresent() ? rows.seek(after.get()) : rows.first();
-            if (on && after.isPresent() && Arrays.equals(rows.key(), after.get())) {
-                on = rows.next();
-            }
-            for (; on; on = rows.next()) {
-                if (!visitor.visit(rows.key(), RecordStore.recordId(rows.key()))) {
+    private static boolean scanCapped(
+            View view, CollectionEntry entry, Optional<byte[]> after, Predicate<RecordId> included, Collector batch) {
+        RecordSpan all = RecordSpan.all(entry);
+        try (RecordCursor records =
+                view.stored(entry).scan(after.map(all::afterPosition).orElse(all))) {
+            while (records.next()) {
+                if (!batch.add(
+                        records.position(),
+                        included.test(records.id()) ? Optional.of(records.document()) : Optional.empty())) {
                     return false;
                 }
             }
@@ -195,7 +193,7 @@ final class MigrationFeed extends CopyFeed {
     /** The documents of an {@code _id} in the range: hardly ever more than one. */
     private List<RawDocument> inRange(View view, CollectionEntry entry, RawCursor id, ShardKey key) {
         return Lookup.all(view, entry, entry.collation().key(id)).stream()
-                .map(Lookup.Found::document)
+                .map(StoredRecord::document)
                 .filter(document -> donation.range().contains(key.keyOfStored(document)))
                 .toList();
     }

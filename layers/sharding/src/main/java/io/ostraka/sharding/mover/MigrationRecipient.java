@@ -16,6 +16,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
@@ -27,7 +29,6 @@ import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
-import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.sharding.shard.KnownPlacement;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -213,20 +214,22 @@ final class MigrationRecipient extends CopyStream {
         documents = DocumentSum.NONE;
         try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog().get(namespace());
-            KeyIndex index = KeyIndex.of(entry, request.key)
+            ShardKeyIndex index = view.stored(entry)
+                    .byShardKey(request.key)
                     .orElseThrow(() -> ErrorCode.INVALID_OPTIONS.because(
                             "'%s' has no shard key index on this shard", namespace()));
             Operation counting = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
-            boolean ignored = index.walk(view, request.range, Optional.empty(), (_, id) -> {
-                counting.checkAlive();
-                index.document(view, id)
-                        .filter(document -> !View.owns(entry, document))
-                        .ifPresent(document -> {
-                            documents = documents.plus(DocumentSum.of(document));
-                            buffer.stored(document);
-                        });
-                return true;
-            });
+            try (RecordCursor records = index.scan(request.range, Optional.empty())) {
+                while (records.next()) {
+                    counting.checkAlive();
+                    view.document(entry, records.id())
+                            .filter(document -> !View.owns(entry, document))
+                            .ifPresent(document -> {
+                                documents = documents.plus(DocumentSum.of(document));
+                                buffer.stored(document);
+                            });
+                }
+            }
         }
     }
 

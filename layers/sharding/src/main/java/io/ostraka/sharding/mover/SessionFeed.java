@@ -6,6 +6,8 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.session.ResultParts;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
@@ -13,8 +15,6 @@ import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.SessionRecord.Run;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.SessionPartsRequest;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,14 +49,12 @@ public final class SessionFeed {
         try (View view = parts.views().open()) {
             Optional<CollectionEntry> transactions = view.find(ReservedCollections.TRANSACTIONS);
             if (transactions.isPresent()) {
-                RecordStore store = new RecordStore(transactions.get().ident());
-                try (Rows rows = view.records(transactions.get())) {
-                    on = after.isEmpty()
-                            ? rows.first()
-                            : rows.seek(store.key(RecordId.of(after.get().number() + 1)));
+                RecordSpan rest = RecordSpan.all(transactions.get()).after(after.orElse(RecordId.START));
+                try (RecordCursor rows = view.stored(transactions.get()).scan(rest)) {
+                    on = rows.next();
                     while (on && bytes < parts.limits().pageBytes() && records.size() < SESSIONS_MAX) {
-                        last = Optional.of(RecordStore.recordId(rows.key()));
-                        SessionRecord record = SessionRecord.of(RawDocument.of(rows.value()));
+                        last = Optional.of(rows.id());
+                        SessionRecord record = SessionRecord.of(rows.document());
                         if (record.collections().contains(collection)) {
                             RawDocument raw = encode(view, record);
                             records.add(raw);

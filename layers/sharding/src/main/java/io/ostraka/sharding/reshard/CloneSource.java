@@ -1,14 +1,15 @@
 package io.ostraka.sharding.reshard;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.migration.RecordSpan;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.CloneLimit;
-import io.ostraka.storage.RecordStore;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -19,11 +20,10 @@ final class CloneSource {
     private final View view;
     private final CollectionEntry collection;
     private final CloneLimit.Bounds limit;
-    private final RecordStore records;
+
     private final boolean ownsAll;
     private final int maxRecords;
     private int examined;
-    private boolean pastLimit;
 
     /** Creates a source whose reads examine at most {@code maxRecords} each. */
     CloneSource(View view, CollectionEntry collection, CloneLimit.Bounds limit, int maxRecords) {
@@ -31,14 +31,14 @@ final class CloneSource {
         this.collection = collection;
         this.limit = limit;
         this.maxRecords = maxRecords;
-        records = new RecordStore(collection.ident());
+
         ownsAll = view.hasNoOrphans(collection);
     }
 
     /** Reads the whole collection, as a {@link SharedScan.Source}. */
     boolean readAll(byte[] after, SharedScan.Visitor visitor) {
         examined = 0;
-        return read(new RecordSpan(records.start(), records.end()), after, visitor);
+        return read(RecordSpan.all(collection), after, visitor);
     }
 
     /** Reads like {@link #readAll}, but only some ranges of a key. It seeks to them if the records are in that order. */
@@ -60,14 +60,21 @@ final class CloneSource {
     }
 
     private boolean read(RecordSpan span, byte[] after, SharedScan.Visitor visitor) {
-        RecordSpan rest = after.length == 0 ? span : span.after(records.key(RecordId.of(after)));
-        boolean ended = rest.scan(view, (id, document) -> {
-            pastLimit = limit.endsAt(id);
-            boolean cloned = limit.test(id) && (ownsAll || View.owns(collection, document));
-            return !pastLimit
-                    && visitor.visit(id.toByteArray(), cloned ? Optional.of(document) : Optional.empty())
-                    && ++examined < maxRecords;
-        });
-        return ended || pastLimit;
+        RecordSpan rest = after.length == 0 ? span : span.after(RecordId.of(after));
+        try (RecordCursor records = view.stored(collection).bulkScan(rest)) {
+            while (records.next()) {
+                RecordId id = records.id();
+                if (limit.endsAt(id)) {
+                    return true;
+                }
+                RawDocument document = records.document();
+                boolean cloned = limit.test(id) && (ownsAll || View.owns(collection, document));
+                if (!visitor.visit(id.toByteArray(), cloned ? Optional.of(document) : Optional.empty())
+                        || ++examined >= maxRecords) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 }

@@ -4,9 +4,10 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.storage.Rows;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -59,10 +60,12 @@ final class CopySnapshot implements AutoCloseable {
     void step(Visitor visitor) {
         CollectionEntry collection = collections.get(current);
         boolean ofCopy = isCopy(collection);
-        try (Rows records = view.records(collection)) {
-            boolean valid = resumeKey == null ? records.first() : records.seek(resumeKey);
+        RecordSpan all = RecordSpan.all(collection);
+        try (RecordCursor records =
+                view.stored(collection).scan(resumeKey == null ? all : all.fromPosition(resumeKey))) {
+            boolean valid = records.next();
             for (int bytes = 0; valid && bytes < STEP_BYTES; valid = records.next()) {
-                RawDocument document = RawDocument.of(records.value());
+                RawDocument document = records.document();
                 bytes += document.size();
                 if (ofCopy || View.owns(collection, document)) {
                     visitor.visit(document, ofCopy);
@@ -72,7 +75,7 @@ final class CopySnapshot implements AutoCloseable {
                             plan.namespace());
                 }
             }
-            resumeKey = valid ? records.key() : null;
+            resumeKey = valid ? records.position() : null;
             current += valid ? 0 : 1;
         }
     }

@@ -3,13 +3,10 @@ package io.ostraka.sharding.reshard;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.PositionSample;
-import io.ostraka.node.view.RecordsByNumber;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.Indexer;
@@ -18,12 +15,8 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.sharding.shard.SupportingIndex;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
-import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
@@ -33,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 /** Samples a shard's documents to plan a resharding operation. A small collection is read completely. */
 @NullMarked
 final class KeySample {
-    private static final int SEEKS_PER_SAMPLE = 20;
+
     private static final int ESTIMATE_SAMPLES = 2_000;
     /** An index entry holds the index and record IDs besides its key. */
     private static final int ENTRY_OVERHEAD_BYTES = 20;
@@ -92,48 +85,14 @@ final class KeySample {
             if (collection == null) {
                 return Totals.ZERO;
             }
-            Totals totals = view.totals(collection);
-            if (!collection.findsNumbers()) {
-                long draws = Math.min(
-                        (long) SEEKS_PER_SAMPLE * count, count * totals.documents() / Math.max(1, totals.owned()));
-                PositionSample.draw(view, collection, draws, random::random, () -> {}, rows -> {
-                    var _ = offer(collection, rows, consumer);
-                });
-                return totals;
-            }
-            try (Rows rows = view.records(collection);
-                    RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
-                if (totals.owned() <= count) {
-                    for (boolean valid = rows.first(); valid; valid = rows.next()) {
-                        var _ = offer(collection, rows, consumer);
-                    }
-                } else {
-                    long last = Math.max(1, numbers.last());
-                    RecordStore store = new RecordStore(collection.ident());
-                    // The first record after a gap is hit more often than others, so it must not count twice.
-                    Set<RecordId> seen = new HashSet<>();
-                    for (int seeks = 0, taken = 0; seeks < SEEKS_PER_SAMPLE * count && taken < count; seeks++) {
-                        Optional<RecordId> id = numbers.from(1 + Math.floorMod(random.random(), last));
-                        if (id.isPresent()
-                                && seen.add(id.get())
-                                && rows.seek(store.key(id.get()))
-                                && offer(collection, rows, consumer)) {
-                            taken++;
-                        }
-                    }
+            view.stored(collection).sampler().draw(count, random::random, document -> {
+                boolean owned = View.owns(collection, document);
+                if (owned) {
+                    consumer.accept(collection, document);
                 }
-            }
-            return totals;
+                return owned;
+            });
+            return view.totals(collection);
         }
-    }
-
-    private static boolean offer(
-            CollectionEntry collection, Rows rows, BiConsumer<CollectionEntry, RawDocument> consumer) {
-        RawDocument document = RawDocument.of(rows.value());
-        boolean owned = View.owns(collection, document);
-        if (owned) {
-            consumer.accept(collection, document);
-        }
-        return owned;
     }
 }

@@ -11,13 +11,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.CopyEstimate;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.remote.ShardClients;
-import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,13 +118,12 @@ final class RecipientOperation implements ReshardStream.Owner {
         try (View view = parts.views().open()) {
             CollectionEntry copy = view.catalog().get(request.plan().hidden());
             byte[] previous = new byte[0];
-            try (Rows entries = view.entries(copy.idIndex())) {
-                for (boolean valid = entries.first(); valid && !stopped; valid = entries.next()) {
+            try (RecordCursor entries = view.stored(copy).scanIndex(copy.idIndex())) {
+                while (!stopped && entries.next()) {
                     waiting.checkAlive();
-                    byte[] key = IndexStore.keyString(entries.key());
+                    byte[] key = entries.indexKey();
                     if (Arrays.equals(key, previous)) {
-                        view.document(copy, IndexStore.recordId(entries.key()))
-                                .ifPresent(document -> suspect(document.get("_id")));
+                        view.document(copy, entries.id()).ifPresent(document -> suspect(document.get("_id")));
                     }
                     previous = key;
                 }

@@ -10,7 +10,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
-import io.ostraka.node.migration.RecordSpan;
+import io.ostraka.node.layout.RecordSpan;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.CatchUpLag;
@@ -124,7 +125,7 @@ final class ReshardFeed extends CopyFeed {
         }
         RawCursor id = entry.header().documentKey().orElseThrow().find("_id");
         // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
-        List<Lookup.Found> current = Lookup.isUnique(collection)
+        List<StoredRecord> current = Lookup.isUnique(collection)
                 ? List.of()
                 : Lookup.all(view, collection, collection.collation().key(id));
         if (current.size() > 1) {
@@ -137,7 +138,7 @@ final class ReshardFeed extends CopyFeed {
         } else {
             batch.delete(id);
             current.stream()
-                    .map(Lookup.Found::document)
+                    .map(StoredRecord::document)
                     .filter(this::isForRecipient)
                     .forEach(batch::put);
         }

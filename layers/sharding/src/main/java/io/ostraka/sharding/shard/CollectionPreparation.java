@@ -6,7 +6,6 @@ import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
@@ -23,13 +22,13 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.protocol.DdlReplies.PrepareCollectionReply;
-import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -183,10 +182,10 @@ public final class CollectionPreparation {
             return;
         }
         try (View view = views.open();
-                Rows records = view.records(entry)) {
-            for (boolean found = records.first(); found; found = records.next()) {
+                RecordCursor records = view.stored(entry).scan()) {
+            while (records.next()) {
                 operation.checkAlive();
-                var _ = index.key().keyOf(RawDocument.of(records.value()));
+                var _ = index.key().keyOf(records.document());
             }
         }
     }

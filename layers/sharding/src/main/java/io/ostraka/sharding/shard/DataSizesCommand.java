@@ -5,6 +5,7 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
@@ -41,7 +42,8 @@ public final class DataSizesCommand {
                 bytes.put(name, view.totals(entry).ownedBytes());
                 // A shard without chunks gets the indexes when it receives one.
                 if (!entry.ownership().get().owned().isEmpty()
-                        && KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
+                        && ShardKeyIndex.choose(entry, entry.ownership().get().key())
+                                .isEmpty()) {
                     withoutKeyIndex.add(name);
                 }
             }

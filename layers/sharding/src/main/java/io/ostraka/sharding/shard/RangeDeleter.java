@@ -10,12 +10,15 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.RecordSpan;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.migration.OrphanScan;
-import io.ostraka.node.migration.RecordSpan;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
@@ -362,28 +365,32 @@ public final class RangeDeleter implements AutoCloseable {
             }
             Optional<CollectionEntry> entry = view.catalog().find(MoveRows.uuid(row));
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
-            Optional<KeyIndex> index = ownership.flatMap(owned -> KeyIndex.of(entry.get(), owned.key()));
+
             if (ownership.isEmpty()) {
                 return Batch.NONE;
             }
             List<RecordId> ids = new ArrayList<>();
-            byte[][] last = new byte[1][];
-            int[] seen = {0};
+
             List<byte[]> entries = new ArrayList<>();
             KeyRange range = MoveRows.range(row);
-            boolean allOrphans = index.isPresent() && !ownership.get().owned().overlaps(range);
+            ShardKey key = ownership.get().key();
+            boolean allOrphans = ShardKeyIndex.choose(entry.get(), key).isPresent()
+                    && !ownership.get().owned().overlaps(range);
             Operation looking = operation();
             int most = batchSize(view.totals(entry.get()));
-            boolean done = new RangeCandidates(entry.get(), index).scan(view, range, after, (key, id) -> {
-                looking.checkAlive();
-                last[0] = key;
-                if (allOrphans || isOrphan(view, entry.get(), range, id)) {
-                    ids.add(id);
-                    entries.add(key);
+            try (RecordCursor records = view.stored(entry.get()).scanCandidates(key, range, after)) {
+                for (int seen = 1; records.next(); seen++) {
+                    looking.checkAlive();
+                    if (allOrphans || isOrphan(view, entry.get(), range, records.id())) {
+                        ids.add(records.id());
+                        entries.add(records.position());
+                    }
+                    if (ids.size() >= most || seen >= 100 * limits.batch) {
+                        return new Batch(entry, ids, entries, Optional.of(records.position()), false);
+                    }
                 }
-                return ids.size() < most && ++seen[0] < 100 * limits.batch;
-            });
-            return new Batch(entry, ids, entries, done ? Optional.empty() : Optional.ofNullable(last[0]), false);
+            }
+            return new Batch(entry, ids, entries, Optional.empty(), false);
         }
     }
 
@@ -405,13 +412,14 @@ public final class RangeDeleter implements AutoCloseable {
                 return;
             }
             Operation scan = operation();
-            boolean clean = new RangeCandidates(
-                            entry.get(),
-                            KeyIndex.of(entry.get(), ownership.get().key()))
-                    .scan(view, range, Optional.empty(), (_, id) -> {
-                        scan.checkAlive();
-                        return !isOrphan(view, entry.get(), range, id);
-                    });
+            boolean clean = true;
+            try (RecordCursor records =
+                    view.stored(entry.get()).scanCandidates(ownership.get().key(), range, Optional.empty())) {
+                while (clean && records.next()) {
+                    scan.checkAlive();
+                    clean = !isOrphan(view, entry.get(), range, records.id());
+                }
+            }
             if (!clean) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "The recipient has orphaned documents of '%s' in the range that are not scheduled for deletion. To discard them, dump the collection through a router, drop it and reload it.",

@@ -15,6 +15,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -88,7 +89,7 @@ public final class ShardStateCommands {
 
     private LocalCollection local(View view, CollectionEntry entry, Set<UUID> cleaning) {
         boolean keyIndex = entry.ownership()
-                .map(owned -> KeyIndex.of(entry, owned.key()).isPresent())
+                .map(owned -> ShardKeyIndex.choose(entry, owned.key()).isPresent())
                 .orElse(true);
         return new LocalCollection(
                 identity.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG),

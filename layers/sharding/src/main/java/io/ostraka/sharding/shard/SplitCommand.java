@@ -17,7 +17,6 @@ import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
-import io.ostraka.storage.Engine;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -36,7 +35,7 @@ public final class SplitCommand {
     private SplitCommand() {}
 
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
-    public static Command<?> sizes(Views views, Engine engine) {
+    public static Command<?> sizes(Views views) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
                     List<Long> bytes = new ArrayList<>();
@@ -48,7 +47,7 @@ public final class SplitCommand {
                                         key.encodeBound(range.getDocument("min")),
                                         key.encodeBound(range.getDocument("max"))))
                                 .toList();
-                        for (long size : SplitPoints.sizes(engine, view, entry, key, ranges, operation)) {
+                        for (long size : SplitPoints.sizes(view, entry, key, ranges, operation)) {
                             bytes.add(size);
                         }
                     }

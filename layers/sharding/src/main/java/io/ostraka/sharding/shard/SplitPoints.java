@@ -7,14 +7,17 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.ShardKeyIndex;
+import io.ostraka.node.layout.StoredCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.balancer.SplitPointFinder;
 import io.ostraka.sharding.catalog.ChunkSplits;
-import io.ostraka.storage.Engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.bson.BsonDocument;
 
@@ -75,39 +78,39 @@ record SplitPoints(
             long partBytes,
             long maxKeyBytes,
             Runnable onEntry) {
-        Optional<KeyIndex> index = KeyIndex.of(entry, key);
+        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
         long documents = view.totals(entry).documents();
         if (index.isEmpty() || documents == 0) {
             return NONE;
         }
         long mean = Math.max(1, view.totals(entry).bytes() / documents);
-        Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), onEntry);
-        walk.run(range, maxKeyBytes / mean);
+        Scan scan = new Scan(view.stored(entry), index.get(), key, Math.max(1, partBytes / mean), onEntry);
+        scan.run(range, maxKeyBytes / mean);
         return new SplitPoints(
-                walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull(), walk.jumboKeys);
+                scan.points(), scan.entries, scan.entries * mean, scan.lastKey(), scan.isFull(), scan.jumboKeys);
     }
 
     /** Estimates the bytes in each range from its index entries and the mean document size. Only an empty range has 0. */
-    static long[] sizes(
-            Engine engine, View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
+    static long[] sizes(View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
         long[] bytes = new long[ranges.size()];
-        Optional<KeyIndex> index = KeyIndex.of(entry, key);
+        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
         var totals = view.totals(entry);
         if (index.isEmpty() || totals.documents() == 0) {
             return bytes;
         }
         long mean = Math.max(1, totals.bytes() / totals.documents());
-        boolean counts =
-                !index.get().isImplicit() || !index.get().hasEstimates() || totals.bytes() <= MAX_COUNTED_BYTES;
+        boolean estimates = index.get().readsDocuments() && totals.bytes() > MAX_COUNTED_BYTES;
         for (int i = 0; i < bytes.length; i++) {
-            int position = i;
-            boolean unused = index.get().walk(view, ranges.get(i), Optional.empty(), (_, _) -> {
-                operation.checkAlive();
-                bytes[position] += mean;
-                return counts;
-            });
-            if (!counts && bytes[i] > 0) {
-                bytes[i] += (long) (index.get().estimatedShare(engine, ranges.get(i)) * totals.bytes());
+            OptionalLong estimate = estimates ? index.get().estimateBytes(ranges.get(i)) : OptionalLong.empty();
+            try (RecordCursor records = index.get().scan(ranges.get(i), Optional.empty())) {
+                if (estimate.isPresent()) {
+                    bytes[i] = records.next() ? mean + estimate.getAsLong() : 0;
+                } else {
+                    while (records.next()) {
+                        operation.checkAlive();
+                        bytes[i] += mean;
+                    }
+                }
             }
         }
         return bytes;
@@ -117,25 +120,25 @@ record SplitPoints(
     static Optional<BsonDocument> median(
             View view, CollectionEntry entry, ShardKey key, KeyRange range, Operation operation) {
         SplitPoints all = every(view, entry, key, range, Long.MAX_VALUE, operation);
-        Optional<KeyIndex> index = KeyIndex.of(entry, key);
+        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
         if (index.isEmpty() || all.entries < 2) {
             return Optional.empty();
         }
-        Walk walk = new Walk(view, index.get(), key, all.entries / 2, operation::checkAlive);
-        walk.run(range, Long.MAX_VALUE);
-        if (!walk.points().isEmpty()) {
-            return Optional.of(walk.points().getFirst());
+        Scan scan = new Scan(view.stored(entry), index.get(), key, all.entries / 2, operation::checkAlive);
+        scan.run(range, Long.MAX_VALUE);
+        if (!scan.points().isEmpty()) {
+            return Optional.of(scan.points().getFirst());
         }
         // All keys from the middle on are equal, so split at that key if a lower one exists.
         return every(view, entry, key, range, 1, operation).points.isEmpty() ? Optional.empty() : all.last;
     }
 
     /** Counts index entries and passes them to a {@link SplitPointFinder}. */
-    private static final class Walk {
+    private static final class Scan {
         private final Function<RecordId, Optional<BsonDocument>> boundOf;
         private final SplitPointFinder<byte[]> finder;
-        private final View view;
-        private final KeyIndex index;
+
+        private final ShardKeyIndex index;
         private final ShardKey key;
         private final Runnable onEntry;
         private final List<BsonDocument> points = new ArrayList<>();
@@ -147,32 +150,41 @@ record SplitPoints(
         private byte[] partStart;
         private long entriesOfKey;
 
-        Walk(View view, KeyIndex index, ShardKey key, long perPart, Runnable onEntry) {
-            this.boundOf = id -> index.document(view, id).map(key::boundOfStored);
+        Scan(StoredCollection collection, ShardKeyIndex index, ShardKey key, long perPart, Runnable onEntry) {
+            this.boundOf = id -> collection.get(id).map(key::boundOfStored);
             this.finder = new SplitPointFinder<>(perPart, Optional::of);
-            this.view = view;
+
             this.index = index;
             this.key = key;
             this.onEntry = onEntry;
         }
 
         void run(KeyRange range, long maxEntriesOfKey) {
-            KeyIndex.Visitor visitor = (entry, id) -> {
-                visit(entry, id);
-                return entriesOfKey <= maxEntriesOfKey;
-            };
             Optional<byte[]> position = Optional.empty();
-            while (!index.walk(view, range, position, visitor)) {
-                position = Optional.of(index.after(lastPrefix));
+            while (!scanUntilJumboKey(range, position, maxEntriesOfKey)) {
+                position = Optional.of(index.positionAfter(lastPrefix));
                 if (!isFull()) {
                     lastKey().ifPresent(jumboKeys::add);
                 }
             }
         }
 
-        private void visit(byte[] entry, RecordId id) {
+        /** Returns whether the range has ended. */
+        private boolean scanUntilJumboKey(KeyRange range, Optional<byte[]> after, long maxEntriesOfKey) {
+            try (RecordCursor records = index.scan(range, after)) {
+                while (records.next()) {
+                    visit(index.shardKeyAt(records), records.id());
+                    if (entriesOfKey > maxEntriesOfKey) {
+                        return false;
+                    }
+                }
+                return true;
+            }
+        }
+
+        private void visit(byte[] prefix, RecordId id) {
             onEntry.run();
-            byte[] prefix = KeyIndex.prefix(entry, key);
+
             entriesOfKey = Arrays.equals(prefix, lastPrefix) ? entriesOfKey + 1 : 1;
             lastPrefix = prefix;
             entries++;

@@ -24,7 +24,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
-import io.ostraka.storage.Engine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -141,7 +140,7 @@ public final class Splitter implements AutoCloseable {
     }
 
     private final Views views;
-    private final Engine engine;
+
     private final BackgroundScheduler background;
     private final PlacementRefresher refresher;
     private final ConfigLink config;
@@ -184,7 +183,6 @@ public final class Splitter implements AutoCloseable {
 
     public Splitter(
             Views views,
-            Engine engine,
             BackgroundScheduler background,
             PlacementRefresher refresher,
             ConfigLink config,
@@ -192,7 +190,7 @@ public final class Splitter implements AutoCloseable {
             Clock clock,
             Limits limits) {
         this.views = views;
-        this.engine = engine;
+
         this.background = background;
         this.refresher = refresher;
         this.config = config;
@@ -423,11 +421,8 @@ public final class Splitter implements AutoCloseable {
         try (View view = views.open()) {
             return view.find(table.namespace())
                     .filter(entry -> view.totals(entry).documents() >= MIN_ESTIMATED_DOCUMENTS)
-                    .flatMap(entry -> KeyIndex.of(entry, table.key())
-                            .filter(KeyIndex::hasEstimates)
-                            .map(index -> index.estimatedShare(engine, chunk.range())
-                                    * view.totals(entry).bytes()))
-                    .filter(bytes -> bytes < known.chunkBytes())
+                    .flatMap(entry -> view.stored(entry).byShardKey(table.key()))
+                    .filter(index -> index.estimateBytes(chunk.range()).orElse(Long.MAX_VALUE) < known.chunkBytes())
                     .isPresent();
         }
     }
@@ -451,8 +446,8 @@ public final class Splitter implements AutoCloseable {
         try (View view = views.open()) {
             return view.find(id.namespace)
                     .filter(entry -> view.totals(entry).bytes() >= known.chunkBytes())
-                    .flatMap(entry -> KeyIndex.of(entry, key))
-                    .filter(index -> index.hasOneKey(view, chunk.range(), key))
+                    .flatMap(entry -> view.stored(entry).byShardKey(key))
+                    .filter(index -> index.hasOneKey(chunk.range()))
                     .isPresent();
         }
     }

@@ -1,12 +1,11 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +21,9 @@ public final class StoredRows {
         List<BsonDocument> documents = new ArrayList<>();
         Optional<CollectionEntry> entry = view.find(namespace);
         if (entry.isPresent()) {
-            try (Rows rows = view.records(entry.get())) {
-                for (boolean on = rows.first(); on; on = rows.next()) {
-                    documents.add(RawDocument.of(rows.value()).toBson());
+            try (RecordCursor rows = view.stored(entry.get()).scan()) {
+                while (rows.next()) {
+                    documents.add(rows.document().toBson());
                 }
             }
         }

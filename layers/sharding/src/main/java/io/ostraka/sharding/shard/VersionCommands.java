@@ -15,6 +15,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.DdlReplies.HashVersionReply;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
@@ -163,7 +164,7 @@ public final class VersionCommands {
         CollectionEntry entry = collection(fields)
                 .orElseThrow(() ->
                         NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist on this shard", fields.own()));
-        if (KeyIndex.of(entry, key).isEmpty()) {
+        if (ShardKeyIndex.choose(entry, key).isEmpty()) {
             throw INDEX_NOT_FOUND.because(
                     "'%s' has no index that begins with %s, in its order, and is neither sparse, partial, multikey nor hidden",
                     entry.namespace(), key);

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.query.output.OutCollection;
@@ -17,7 +18,6 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.balancer.Balancer;
-import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
@@ -206,9 +206,9 @@ final class InspectedDeployment implements AutoCloseable {
                 .forEach(index -> lines.add(
                         "index " + index.definition().toDocument().toBson().toJson()));
         int limit = VOLATILE.contains(name) ? 0 : HISTORIES.contains(name) ? 3 : Integer.MAX_VALUE;
-        try (Rows rows = view.records(entry)) {
-            for (boolean more = rows.first(); more && limit-- > 0; more = rows.next()) {
-                RawDocument document = RawDocument.of(rows.value());
+        try (RecordCursor rows = view.stored(entry).scan()) {
+            while (rows.next() && limit-- > 0) {
+                RawDocument document = rows.document();
                 if (View.owns(entry, document)) {
                     lines.add(document.toBson().toJson());
                 }

@@ -18,6 +18,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
@@ -293,7 +294,7 @@ class ReversibleReshardingTest {
     }
 
     private interface Damage {
-        void apply(ChangeList changes, CollectionEntry copy, Lookup.Found document);
+        void apply(ChangeList changes, CollectionEntry copy, StoredRecord document);
     }
 
     private static void damageCopy(int id, Damage damage) {

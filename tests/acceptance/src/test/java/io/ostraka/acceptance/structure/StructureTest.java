@@ -189,6 +189,7 @@ class StructureTest {
                                         writers,
                                         onlyPatchesReflectOnRatis(),
                                         onlyWriteUnitsPropose(),
+                                        upperLayersIgnoreTheStoredLayout(),
                                         memberIsNotAServiceLocator(),
                                         requirementsAreDeclaredOnce())
                                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES))))
@@ -219,6 +220,17 @@ class StructureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.lang.reflect..", "java.lang.invoke..")
                 .as("only RatisInternals reaches the non-public names of Ratis");
+    }
+
+    private static ArchRule upperLayersIgnoreTheStoredLayout() {
+        return noClasses()
+                .that()
+                .resideInAnyPackage("io.ostraka.sharding..", "io.ostraka.search..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "io\\.ostraka\\.storage\\.(Rows|RecordStore|IndexStore|Family|Keys|RecordScan|RecordFetcher)")
+                .as("sharding and search read records only through StoredCollection");
     }
 
     private static ArchRule onlyWriteUnitsPropose() {

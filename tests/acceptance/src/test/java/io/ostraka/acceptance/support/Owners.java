@@ -5,8 +5,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.storage.Rows;
 import java.util.Optional;
 
 /** Changes what a member owns without a migration. */
@@ -17,9 +17,9 @@ public final class Owners {
     public static void set(AtomicWrite.Evaluation evaluation, Namespace namespace, Optional<Ownership> ownership) {
         CollectionEntry collection = evaluation.view().find(namespace).orElseThrow();
         DocumentSum added = evaluation.view().totals(collection).notOwned().negated();
-        try (Rows rows = evaluation.view().records(collection)) {
-            for (boolean found = rows.first(); found; found = rows.next()) {
-                RawDocument document = RawDocument.of(rows.value());
+        try (RecordCursor rows = evaluation.view().stored(collection).scan()) {
+            while (rows.next()) {
+                RawDocument document = rows.document();
                 if (ownership
                         .filter(owned -> !owned.owns(owned.key().keyOfStored(document)))
                         .isPresent()) {

@@ -9,10 +9,10 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,9 +108,9 @@ public final class SampleStore {
 
     private static void evictOldest(AtomicWrite.Evaluation write, CollectionEntry collection, long addedBytes) {
         long excess = write.view().totals(collection).bytes() + addedBytes - MAX_BYTES;
-        try (Rows rows = write.view().records(collection)) {
-            for (boolean more = excess > 0 && rows.first(); more; more = excess > 0 && rows.next()) {
-                RawDocument oldest = RawDocument.of(rows.value());
+        try (RecordCursor rows = write.view().stored(collection).scan()) {
+            while (excess > 0 && rows.next()) {
+                RawDocument oldest = rows.document();
                 excess -= write.delete(SAMPLES, oldest.get("_id")) ? oldest.size() : 0;
             }
         }
@@ -120,10 +120,10 @@ public final class SampleStore {
         Optional<BsonString> wanted = namespace.map(name -> new BsonString(name.toString()));
         List<RawDocument> samples = new ArrayList<>();
         view.find(SAMPLES).ifPresent(collection -> {
-            try (Rows rows = view.records(collection)) {
-                for (boolean more = rows.first(); more; more = rows.next()) {
+            try (RecordCursor rows = view.stored(collection).scan()) {
+                while (rows.next()) {
                     operation.checkAlive();
-                    RawDocument sample = RawDocument.of(rows.value());
+                    RawDocument sample = rows.document();
                     if (wanted.isEmpty() || wanted.get().equals(sample.get("ns"))) {
                         samples.add(sample);
                     }

@@ -19,6 +19,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.GlobalIndexWriter;
 import io.ostraka.node.transaction.TransactionWriters;
@@ -27,7 +28,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.storage.Rows;
 import java.util.List;
 import java.util.function.Function;
 import org.bson.BsonArray;
@@ -111,10 +111,10 @@ public final class GlobalIndexCommands {
             CollectionEntry collection = opened.view().catalog().get(request.namespace());
             Function<RawDocument, List<GlobalIndexEntry>> entriesOf = entriesOf(collection, request.index());
             Checksum sum = Checksum.NONE;
-            try (Rows records = opened.view().records(collection)) {
-                for (boolean valid = records.first(); valid; valid = records.next()) {
+            try (RecordCursor records = opened.view().stored(collection).scan()) {
+                while (records.next()) {
                     operation.checkAlive();
-                    RawDocument document = RawDocument.of(records.value());
+                    RawDocument document = records.document();
                     if (View.owns(collection, document)) {
                         for (GlobalIndexEntry entry : entriesOf.apply(document)) {
                             sum = sum.plus(checksum(entry, request.layout()));

@@ -2,7 +2,7 @@ package io.ostraka.node.command.maintenance;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.RecordsByNumber;
+import io.ostraka.node.layout.RecordsByNumber;
 import io.ostraka.node.view.View;
 import java.util.Collections;
 import java.util.List;
@@ -16,13 +16,13 @@ record RecordRanges(List<RecordId> starts) {
     private static final int MAX_COUNT = 1_024;
     private static final int MIN_WIDTH = 4_096;
 
-    /** Evenly spaced numbers are a sample of the keys in either layout. */
+    /** Evenly spaced numbers are a sample of the keys. A time series has no such sample. */
     static RecordRanges of(View view, ReadableCollection collection) {
-        if (!collection.findsNumbers()) {
-            return new RecordRanges(List.of(RecordId.START));
-        }
         Set<RecordId> starts = new TreeSet<>(Set.of(RecordId.START));
-        try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
+        try (RecordsByNumber numbers = view.stored(collection).byNumber().orElse(null)) {
+            if (numbers == null) {
+                return new RecordRanges(List.of(RecordId.START));
+            }
             long first = numbers.first();
             long last = numbers.last();
             long width = Math.max(MIN_WIDTH, (last - first) / MAX_COUNT + 1);

@@ -9,7 +9,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.index.BulkLimits;
-import io.ostraka.node.view.RecordsByNumber;
+import io.ostraka.node.layout.RecordsByNumber;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Indexer;
@@ -161,7 +161,7 @@ public final class Validation {
     }
 
     private void scanLocators(ScanWorkers.Worker worker) {
-        try (RecordsByNumber numbers = new RecordsByNumber(view, collection)) {
+        try (RecordsByNumber numbers = view.stored(collection).byNumber().orElseThrow()) {
             for (Optional<RecordId> id = numbers.from(0); id.isPresent(); id = numbers.next()) {
                 worker.read(id.get().toByteArray().length, false);
                 locatorHashes += IndexCheck.hash(id.get().toByteArray());

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.List;
@@ -50,7 +51,7 @@ record PointRead(KeyString key, boolean text) {
     /** Returns the owned matches. There can be several if migrations brought equal {@code _id} values together. */
     List<RawDocument> find(View view, ReadableCollection collection) {
         return Lookup.allPlanned(view, collection, key).stream()
-                .map(Lookup.Found::document)
+                .map(StoredRecord::document)
                 .toList();
     }
 

@@ -15,7 +15,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.KeyWalk;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
 import java.util.Arrays;
 import java.util.Optional;
@@ -99,26 +99,27 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
                 return;
             }
             RawDocument pattern = request.keyPattern.orElseGet(() -> pattern(request.min.get()));
-            ShardKey key = KeyWalk.keyOf(collection, ShardKey.parse(pattern.toBson()));
+            ShardKey key = collection.resolveKey(ShardKey.parse(pattern.toBson()));
             byte[] low = key.encodeBound(key.completeBound(request.min.get().toBson()));
             byte[] high = key.encodeBound(key.completeBound(request.max.get().toBson()));
             if (Arrays.compareUnsigned(low, high) >= 0) {
                 return;
             }
             long average = totals.documents() == 0 ? 0 : totals.bytes() / totals.documents();
-            try (KeyWalk walk = new KeyWalk(view, collection, key, new KeyRange(low, high))) {
-                while (!reached && walk.next()) {
+            try (RecordCursor records =
+                    view.stored(collection).requireShardKeyIndex(key).scan(new KeyRange(low, high), Optional.empty())) {
+                while (!reached && records.next()) {
                     operation.checkAlive();
-                    add(collection, walk, average);
+                    add(collection, records, average);
                 }
             }
         }
 
-        private void add(ReadableCollection collection, KeyWalk walk, long average) {
+        private void add(ReadableCollection collection, RecordCursor records, long average) {
             if (request.estimate) {
                 bytes += average;
             } else {
-                RawDocument document = walk.document();
+                RawDocument document = records.document();
                 if (!View.owns(collection, document)) {
                     return;
                 }

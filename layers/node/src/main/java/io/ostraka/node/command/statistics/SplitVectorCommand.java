@@ -16,7 +16,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.KeyWalk;
+import io.ostraka.node.layout.RecordCursor;
+import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.view.View;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,7 +91,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
     }
 
     private static List<RawDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
-        ShardKey key = KeyWalk.keyOf(entry, ShardKey.parse(request.keyPattern().toBson()));
+        ShardKey key = entry.resolveKey(ShardKey.parse(request.keyPattern().toBson()));
         byte[] low = request.min()
                 .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
                 .orElse(key.lowest());
@@ -101,15 +102,16 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             return List.of();
         }
         KeyRange range = new KeyRange(low, high);
+        ShardKeyIndex index = view.stored(entry).requireShardKeyIndex(key);
         if (request.force()) {
             long all = 0;
-            try (KeyWalk walk = new KeyWalk(view, entry, key, range)) {
-                while (walk.next()) {
+            try (RecordCursor records = index.scan(range, Optional.empty())) {
+                while (records.next()) {
                     operation.checkAlive();
                     all++;
                 }
             }
-            return every(Math.max(1, all / 2), 1, view, entry, key, range, operation);
+            return every(Math.max(1, all / 2), 1, index, key, range, operation);
         }
         Totals totals = view.totals(entry);
         long average = totals.documents() == 0 ? 1 : Math.max(1, totals.bytes() / totals.documents());
@@ -118,26 +120,20 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             each = Math.min(each, request.maxDocuments());
         }
         long points = request.maxPoints() == 0 ? Long.MAX_VALUE : request.maxPoints();
-        return every(each, points, view, entry, key, range, operation);
+        return every(each, points, index, key, range, operation);
     }
 
     /** Returns keys at a fixed interval of documents, without repeats. */
     private static List<RawDocument> every(
-            long each,
-            long maxPoints,
-            View view,
-            ReadableCollection entry,
-            ShardKey key,
-            KeyRange range,
-            Operation operation) {
+            long each, long maxPoints, ShardKeyIndex index, ShardKey key, KeyRange range, Operation operation) {
         List<RawDocument> points = new ArrayList<>();
         BsonDocument last = null;
         long count = 0;
         int bytes = 0;
-        try (KeyWalk walk = new KeyWalk(view, entry, key, range)) {
-            while (points.size() < maxPoints && walk.next()) {
+        try (RecordCursor records = index.scan(range, Optional.empty())) {
+            while (points.size() < maxPoints && records.next()) {
                 operation.checkAlive();
-                BsonDocument bound = count == 0 || count >= each ? walk.bound() : null;
+                BsonDocument bound = count == 0 || count >= each ? index.boundAt(records) : null;
                 if (last == null) {
                     last = bound;
                 }

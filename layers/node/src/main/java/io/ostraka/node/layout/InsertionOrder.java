@@ -1,0 +1,40 @@
+package io.ostraka.node.layout;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The layout in which a record's ID is its number. */
+@NullMarked
+record InsertionOrder() implements Layout {
+    @Override
+    public Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number) {
+        return Optional.of(RecordId.of(number));
+    }
+
+    @Override
+    public Optional<StoredRecord> getIfCheap(ReadView snapshot, RecordStore records, long number) {
+        RecordId id = RecordId.of(number);
+        byte[] document = records.get(snapshot, id);
+        return document == null ? Optional.empty() : Optional.of(new StoredRecord(id, RawDocument.of(document)));
+    }
+
+    @Override
+    public Optional<RecordsByNumber> byNumber(ReadView snapshot, RecordStore records) {
+        return Optional.of(new RecordsByNumber(records, records.rows(snapshot), (_, number) -> RecordId.of(number)));
+    }
+
+    @Override
+    public int sortedFields(ShardKey key) {
+        return 0;
+    }
+
+    @Override
+    public boolean hasEstimates() {
+        return true;
+    }
+}

@@ -1,0 +1,40 @@
+package io.ostraka.node.layout;
+
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.catalog.RecordOrder;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The part of reading a collection that depends on the order of its records on disk. */
+@NullMarked
+sealed interface Layout permits InsertionOrder, KeyOrder, SeriesOrder {
+    static Layout of(ReadableCollection collection) {
+        RecordOrder order = collection.order().orElse(null);
+        if (order == null) {
+            return new InsertionOrder();
+        }
+        return switch (order.kind()) {
+            case KEY -> new KeyOrder(order);
+            case SERIES, CONVERTING -> new SeriesOrder();
+        };
+    }
+
+    /** Returns the ID that the record with a number has, if that record exists. */
+    Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number);
+
+    /** Returns the record with a number, but only if that costs less than a lookup in an index. */
+    Optional<StoredRecord> getIfCheap(ReadView snapshot, RecordStore records, long number);
+
+    /** Opens a cursor in the order of the record numbers, if the layout has one. */
+    Optional<RecordsByNumber> byNumber(ReadView snapshot, RecordStore records);
+
+    /** Returns by how many leading fields of a shard key the records are sorted. */
+    int sortedFields(ShardKey key);
+
+    /** Whether the size of a key range in the table files is proportional to its documents. */
+    boolean hasEstimates();
+}
