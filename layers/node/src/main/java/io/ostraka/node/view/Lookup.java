@@ -47,11 +47,15 @@ public final class Lookup {
     }
 
     /**
-     * Whether no two documents here have one {@code _id}. Shards do not know each other's, and where the shard key is another
-     * field a move may bring two together.
+     * Whether no two documents on this shard have equal {@code _id}s. A migration can bring two together if their shard keys differ.
+     * That includes a hashed {@code _id} under a collation, which makes strings with different hashes equal.
      */
     public static boolean isUnique(ReadableCollection collection) {
-        return collection.ownership().map(ownership -> ownership.key().isOfId()).orElse(true);
+        return collection
+                .ownership()
+                .map(ownership ->
+                        ownership.key().isOfId() && collection.collation().isSimple())
+                .orElse(true);
     }
 
     /** All owned documents of an {@code _id}. */

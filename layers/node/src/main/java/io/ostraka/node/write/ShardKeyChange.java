@@ -58,7 +58,9 @@ public final class ShardKeyChange {
 
     /** Returns the records that already have this {@code _id} and the new shard key. */
     public List<RecordId> conflicts(View view) {
-        return Lookup.all(view, collection, id).stream()
+        // A migration may have brought the other document while the writer waited for its locks.
+        CollectionEntry current = view.catalog().byIdent(collection.ident()).orElse(collection);
+        return Lookup.all(view, current, id).stream()
                 .filter(found -> Arrays.equals(pattern.keyOfStored(found.document()), newKey))
                 .map(StoredRecord::id)
                 .toList();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.MongoWriteException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.Updates;
@@ -76,6 +78,41 @@ class UnusualDocumentsMoveTest {
                 assertThat(things.estimatedDocumentCount()).isEqualTo(15);
             }
             things.drop();
+        }
+    }
+
+    @Test
+    void idsThatACollationMakesEqualSurviveUnderAHashedKey(SharedCluster shared) {
+        try (MongoClient client = MongoClients.create(shared.cluster().connectionString())) {
+            MongoDatabase database = client.getDatabase("foldedId");
+            database.runCommand(Document.parse("{create: 'things', collation: {locale: 'en', strength: 2}}"));
+            admin(
+                    client,
+                    Document.parse(
+                            "{shardCollection: 'foldedId.things', key: {_id: 'hashed'}, collation: {locale: 'simple'}}"));
+            MongoCollection<Document> things = database.getCollection("things");
+            List<String> stored = new ArrayList<>();
+            for (String id : List.of("abc", "abC", "aBc", "aBC", "Abc", "AbC", "ABc", "ABC")) {
+                try {
+                    things.insertOne(new Document("_id", id));
+                    stored.add(id);
+                } catch (MongoWriteException onTheSameShard) {
+                    assertThat(onTheSameShard.getCode()).isEqualTo(11000);
+                }
+            }
+            assertThat(stored).hasSizeGreaterThan(1);
+
+            for (String id : stored) {
+                admin(
+                        client,
+                        new Document("moveChunk", "foldedId.things")
+                                .append("find", new Document("_id", id))
+                                .append("to", "shard1"));
+            }
+
+            assertThat(things.find(Filters.eq("_id", "abc")).map(document -> document.getString("_id")))
+                    .containsExactlyInAnyOrderElementsOf(stored);
+            assertThat(database.runCommand(new Document("validate", "things"))).containsEntry("valid", true);
         }
     }
 
