@@ -142,7 +142,7 @@ final class EditBatch {
             outcomes = evaluate(collection.get(), statements);
             recorded.session().addTo(unit, collection.get().uuid());
         } finally {
-            recorded.session().undo(); // Discards the results unless they have been added.
+            recorded.session().discardResults(); // Discards the results unless they have been added.
         }
         unit.commit(operation);
         return outcomes;
@@ -150,7 +150,7 @@ final class EditBatch {
 
     private List<EditOutcome> evaluate(CollectionEntry collection, List<Editor.One> statements) {
         List<EditOutcome> outcomes = new ArrayList<>();
-        recorded.session().undo();
+        recorded.session().discardResults();
         try {
             if (!statements.stream().allMatch(each -> each.edit().frees())) {
                 unit.checkDisk();
@@ -411,8 +411,8 @@ final class EditBatch {
             return;
         }
         writes.forEach(step -> claimKeys(unique, step));
-        recorded.did(place, statement.outcome());
-        recorded.under(place, unit.changes());
+        recorded.recordResult(place, statement.outcome());
+        recorded.attributeChanges(place, unit.changes());
         writes.forEach(step -> write(unique.collection(), step));
     }
 

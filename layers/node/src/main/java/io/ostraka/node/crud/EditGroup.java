@@ -213,7 +213,7 @@ final class EditGroup implements UpdateQueue.Update {
             if (after.isEmpty()
                     || after.get().equals(pending)
                     || collection.relocates(id, after.get())
-                    || !staysHere(pending, after.get())) {
+                    || !keepsOwnedShardKey(pending, after.get())) {
                 return Optional.empty();
             }
             checkSize(after.get());
@@ -231,7 +231,7 @@ final class EditGroup implements UpdateQueue.Update {
             recorded.session().addTo(unit, collection.uuid(), holderLocks);
             operation.proposes();
             return Optional.of(unit.changes());
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError later) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
             // The edit's own writer repeats it and reports the failure.
             unit.discardChanges();
             edited.clear();
@@ -240,7 +240,7 @@ final class EditGroup implements UpdateQueue.Update {
         }
     }
 
-    private boolean staysHere(RawDocument before, RawDocument after) {
+    private boolean keepsOwnedShardKey(RawDocument before, RawDocument after) {
         Optional<byte[]> key = DocumentOwnership.storedKey(collection, before);
         if (key.isEmpty()) {
             return true;
@@ -276,7 +276,7 @@ final class EditGroup implements UpdateQueue.Update {
         RawDocument before = found.get();
         Optional<RawDocument> after = edit.applyIn(collection, before);
         after.ifPresent(EditGroup::checkSize);
-        if (!mayStay(id, before, after)) {
+        if (!checkOwnership(id, before, after)) {
             return false;
         }
         matched++;
@@ -304,7 +304,7 @@ final class EditGroup implements UpdateQueue.Update {
     }
 
     /** Checks ownership of both shard keys, after making both visible to a migration that drains their range. */
-    private boolean mayStay(RecordId id, RawDocument before, Optional<RawDocument> after) {
+    private boolean checkOwnership(RecordId id, RawDocument before, Optional<RawDocument> after) {
         Optional<byte[]> keyBefore = DocumentOwnership.storedKey(collection, before);
         if (keyBefore.isEmpty()) {
             return true; // Even if the collection was sharded meanwhile, this lock blocks the document's migration.
@@ -313,13 +313,13 @@ final class EditGroup implements UpdateQueue.Update {
         Optional<byte[]> keyAfter = after.flatMap(document -> DocumentOwnership.shardKey(collection, document));
         keyAfter.ifPresent(key -> locks.concerns(collection.ident(), id, key));
         CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
-        DocumentOwnership placement = many
+        DocumentOwnership ownership = many
                 ? DocumentOwnership.ofMany(now, collection, keyBefore)
                 : DocumentOwnership.of(now, collection, keyBefore);
-        if (placement == DocumentOwnership.UNOWNED) {
+        if (ownership == DocumentOwnership.UNOWNED) {
             throw guard.unowned(operation, now);
         }
-        if (placement == DocumentOwnership.BLOCKED) {
+        if (ownership == DocumentOwnership.BLOCKED) {
             return false;
         }
         keyAfter.ifPresent(key -> guard.wrote(now, key, after.get().size()));
@@ -345,11 +345,11 @@ final class EditGroup implements UpdateQueue.Update {
         Optional<ShardKeyChange> keyChange = shardKeyChange();
         keyChange.ifPresent(change -> fresh.add(change.lock()));
         ChangeList changes = unit.changes();
-        recorded.session().undo();
-        recorded.under(0, changes);
+        recorded.session().discardResults();
+        recorded.attributeChanges(0, changes);
         changes.setEdit(edit);
         if (!edited.isEmpty()) {
-            recorded.did(0, new EditOutcome(matched, edited.size(), Optional.empty(), lastBefore, lastAfter));
+            recorded.recordResult(0, new EditOutcome(matched, edited.size(), Optional.empty(), lastBefore, lastAfter));
         }
         if (fresh.isEmpty()) {
             edited.forEach(each -> add(changes, each));

@@ -193,7 +193,7 @@ public final class Editor {
                     snapshot,
                     operation);
             if (result.blocked()) {
-                recorded.session().await(watch);
+                recorded.session().awaitOrRestart(watch);
             } else if (result.matched() == 1) {
                 return new EditOutcome(1, result.modified(), Optional.empty(), result.before(), result.after());
             }
@@ -217,7 +217,7 @@ public final class Editor {
                     && collection.flatMap(CollectionEntry::ownership).isPresent()) {
                 standing.manyDocuments(collection.orElseThrow().ident(), primary.nextMany());
                 if (isBlocked(namespace)) {
-                    recorded.session().await(watch);
+                    recorded.session().awaitOrRestart(watch);
                 }
             }
             return inserter.insert(namespace, List.of(document), true, recorded, operation);

@@ -94,7 +94,7 @@ public final class Inserter {
         }
         checks.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Run run = new Run(namespace, documents, ordered, recorded, operation);
-        run.all();
+        run.insertAll();
         return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));
     }
 
@@ -121,7 +121,7 @@ public final class Inserter {
         /** Every document before this index is stored or has an error. */
         private int settled;
 
-        private long bytes; // Counts only inserted documents.
+        private long insertedBytes;
         private boolean stopped;
         private @Nullable InFlight inFlight;
 
@@ -139,7 +139,7 @@ public final class Inserter {
             this.watch = checks.watch(operation, namespace);
         }
 
-        void all() {
+        void insertAll() {
             try {
                 insertGroups();
             } catch (CommandException error) {
@@ -162,13 +162,13 @@ public final class Inserter {
                 operation.checkAlive();
                 try {
                     step();
-                } catch (CommandException stale) {
+                } catch (CommandException error) {
                     awaitInFlight();
-                    if (stale.code().kind() != ErrorCode.Kind.ROUTING || (inserted == 0 && errors.isEmpty())) {
-                        throw stale;
+                    if (error.code().kind() != ErrorCode.Kind.ROUTING || (inserted == 0 && errors.isEmpty())) {
+                        throw error;
                     }
                     // Some documents are stored, so the router must resend only the rest.
-                    failFrom(next, stale);
+                    failFrom(next, error);
                     stopped = true;
                 }
             }
@@ -203,13 +203,13 @@ public final class Inserter {
                 }
             }
             if (collection.isPresent()) {
-                recorded.session().await(watch);
+                recorded.session().awaitOrRestart(watch);
             } else {
                 createCollection();
             }
         }
 
-        /** Refuses to recreate the temporary collection of an {@code $out}, which is dropped after a failover. */
+        /** Creates the collection, unless it is the temporary one of an {@code $out}, which a failover has dropped. */
         private void createCollection() {
             awaitInFlight();
             if (OutCollection.isOne(namespace)) {
@@ -235,7 +235,7 @@ public final class Inserter {
             unit.locks().keys(keys, operation);
 
             ChangeList changes = unit.changes();
-            recorded.session().undo();
+            recorded.session().discardResults();
             CollectionEntry now;
             try (UniqueCheck unique = UniqueCheck.of(unit.snapshot(), collection)) {
                 now = unique.collection();
@@ -245,8 +245,9 @@ public final class Inserter {
                 addAll(changes, unique, collection, group, ids);
             }
             int count = changes.documents();
-            boolean moreToEvict = count > 0 && CappedEviction.evict(unit, now, count, bytes);
+            boolean moreToEvict = count > 0 && CappedEviction.evict(unit, now, count, insertedBytes);
 
+            unit.releaseSnapshot();
             if (inFlight != null) {
                 changes.encodeAhead();
             }
@@ -266,12 +267,12 @@ public final class Inserter {
         private void addAll(
                 ChangeList changes, UniqueCheck unique, CollectionEntry locked, List<Ready> group, List<RecordId> ids) {
             CollectionEntry now = unique.collection();
-            bytes = 0;
+            insertedBytes = 0;
             for (int i = 0; i < group.size(); i++) {
                 Ready ready = group.get(i);
-                DocumentOwnership placement = DocumentOwnership.of(now, locked, ready.shardKey);
-                boolean blocked = placement == DocumentOwnership.BLOCKED;
-                boolean failed = !blocked && !insert(changes, unique, now, ids.get(i), ready, placement);
+                DocumentOwnership ownership = DocumentOwnership.of(now, locked, ready.shardKey);
+                boolean blocked = ownership == DocumentOwnership.BLOCKED;
+                boolean failed = !blocked && !insert(changes, unique, now, ids.get(i), ready, ownership);
                 // The earlier documents may evict the duplicate from a capped collection.
                 if (blocked
                         || (failed && changes.documents() > 0 && now.capped().isPresent())) {
@@ -295,19 +296,19 @@ public final class Inserter {
                 CollectionEntry collection,
                 RecordId id,
                 Ready ready,
-                DocumentOwnership placement) {
+                DocumentOwnership ownership) {
             try {
-                if (placement == DocumentOwnership.UNOWNED) {
+                if (ownership == DocumentOwnership.UNOWNED) {
                     throw checks.guard().unowned(operation, collection);
                 }
                 GlobalIndexChanges.checkNone(
                         collection, null, new GlobalIndexChanges.Image(ready.document, ready.keys));
                 unique.take(id, ready.keys, List.of());
                 // Building the recorded reply can fail, so it precedes the change.
-                recorded.did(ready.index, new EditOutcome(ready.document));
-                recorded.under(ready.index, changes);
+                recorded.recordResult(ready.index, new EditOutcome(ready.document));
+                recorded.attributeChanges(ready.index, changes);
                 changes.insert(collection, id, ready.document, ready.keys, true);
-                bytes += ready.document.size();
+                insertedBytes += ready.document.size();
 
                 ready.shardKey.ifPresent(key -> checks.guard().wrote(collection, key, ready.document.size()));
                 last = Optional.of(ready.document);

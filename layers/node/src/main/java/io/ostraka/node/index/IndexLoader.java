@@ -106,6 +106,7 @@ final class IndexLoader {
                 if (changes.isEmpty()) {
                     continue;
                 }
+                unit.releaseSnapshot();
                 changes.encodeAhead();
                 awaitInFlight();
                 inFlight = unit.commitAsync(operation);

@@ -166,6 +166,7 @@ public final class MigrationWriter {
             if (!incoming.insertAll(documents, earlier.map(batch -> batch.ids).orElse(Set.of()))) {
                 return Optional.empty();
             }
+            unit.releaseSnapshot();
             DocumentSum grown = incoming.grown;
             tables.pack(incoming.target, unit.changes());
             unit.changes().encodeAhead();

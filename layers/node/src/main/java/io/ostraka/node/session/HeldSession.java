@@ -111,7 +111,7 @@ public final class HeldSession implements AutoCloseable {
     /**
      * Waits for a catalog change. A retryable write restarts instead, so that it waits without holding its session.
      */
-    public void await(CatalogWatch watch) {
+    public void awaitOrRestart(CatalogWatch watch) {
         if (isRetryable()) {
             throw new RestartWriteException(watch);
         }
@@ -142,12 +142,12 @@ public final class HeldSession implements AutoCloseable {
     }
 
     /** Notes a statement that makes a change in the current proposal. */
-    public void did(int statement, RawDocument answer) {
+    public void recordResult(int statement, RawDocument answer) {
         fresh.put(statement, answer.compact());
     }
 
     /** Discards the results noted for the current proposal. */
-    public void undo() {
+    public void discardResults() {
         fresh.clear();
     }
 

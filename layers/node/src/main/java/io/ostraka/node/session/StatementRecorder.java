@@ -46,16 +46,16 @@ public record StatementRecorder(
     }
 
     /** Attributes the following changes to the statement at a position. */
-    public void under(int place, ChangeList changes) {
+    public void attributeChanges(int place, ChangeList changes) {
         if (session.isRetryable()) {
             changes.setStatement(session.statement(numbers.applyAsInt(place)));
         }
     }
 
     /** Records the outcome of a statement that made a change. */
-    public void did(int place, EditOutcome outcome) {
+    public void recordResult(int place, EditOutcome outcome) {
         if (session.isRetryable()) {
-            session.did(numbers.applyAsInt(place), answer.apply(outcome));
+            session.recordResult(numbers.applyAsInt(place), answer.apply(outcome));
         } else if (mayFail) {
             var _ = answer.apply(outcome);
         }

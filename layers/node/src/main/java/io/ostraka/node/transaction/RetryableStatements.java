@@ -57,7 +57,7 @@ final class RetryableStatements implements AutoCloseable {
 
     void record(int position, Supplier<RawDocument> result) {
         if (session.isRetryable()) {
-            session.did(operation.options().statement(position), result.get());
+            session.recordResult(operation.options().statement(position), result.get());
         }
     }
 

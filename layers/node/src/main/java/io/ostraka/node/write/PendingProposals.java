@@ -34,7 +34,7 @@ final class PendingProposals {
         return added;
     }
 
-    /** See {@link Proposer#closeTime}. */
+    /** See {@link WriteUnits#closeTime}. */
     long closeTime(long least, Leadership leadership, Operation operation) {
         clock.heard(new BsonTimestamp(least), true);
         while (true) {

@@ -60,7 +60,7 @@ final class Proposer {
         var _ = tracked.ended().thenRun(() -> admission.addProposedBytes(-diskBytes));
 
         List<Combined> combined = new ArrayList<>();
-        CompletableFuture<ProposalOutcome> appended = append(leadership, changes, dequeue, combined);
+        CompletableFuture<ProposalOutcome> appended = append(leadership, changes, dequeue, combined, onOutcome);
         long tickets = tickets(changes, combined);
         CompletableFuture<ProposalOutcome> released = appended.whenComplete((outcome, _) -> {
             boolean applied = outcome instanceof ProposalOutcome.Applied;
@@ -78,7 +78,11 @@ final class Proposer {
 
     /** Returns a failure as a completed future, so that it releases the locks and wakes the combined writers too. */
     private CompletableFuture<ProposalOutcome> append(
-            Leadership leadership, ChangeList changes, Consumer<List<Combined>> dequeue, List<Combined> combined) {
+            Leadership leadership,
+            ChangeList changes,
+            Consumer<List<Combined>> dequeue,
+            List<Combined> combined,
+            Consumer<Boolean> onOutcome) {
         List<byte[]> proposals = new ArrayList<>();
         long appliedBytes = changes.patchedBytes();
         try {
@@ -96,6 +100,7 @@ final class Proposer {
                     new ProposalOutcome.Refused(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                             "The server has too little memory for this write. Retry later.")));
         } catch (RuntimeException e) {
+            onOutcome.accept(false); // Unlike after a failure of storage, nothing can have been appended.
             return CompletableFuture.failedFuture(e);
         }
         return group.propose(leadership, proposals, appliedBytes);

@@ -29,7 +29,7 @@ public final class WriteUnit implements AutoCloseable {
     private final LockSet locks;
     private final LatestSnapshot snapshot;
     private @Nullable ChangeList changes;
-    private boolean committed;
+    private boolean proposed;
 
     WriteUnit(WriteUnits units, PrimaryState primary, LatestSnapshot snapshot) {
         this.units = units;
@@ -43,7 +43,7 @@ public final class WriteUnit implements AutoCloseable {
         return primary;
     }
 
-    /** The locks to take, in this order: session, collections, documents, unique keys. */
+    /** The locks to take, in this order: session, collections, documents, unique keys. A retryable write's session has its own set. */
     public LockSet locks() {
         return locks;
     }
@@ -59,6 +59,11 @@ public final class WriteUnit implements AutoCloseable {
      */
     public View snapshot() {
         return snapshot.get();
+    }
+
+    /** Closes the snapshot before a long wait, so that it does not keep old versions alive. */
+    public void releaseSnapshot() {
+        snapshot.close();
     }
 
     /** The changes to commit. The first call fixes their wall-clock time and data format, so it should follow the locking. */
@@ -127,7 +132,8 @@ public final class WriteUnit implements AutoCloseable {
     /**
      * Commits the changes of a unit, which may be this one, under this unit's locks. Empty changes are replicated too.
      *
-     * @param onOutcome learns whether they were applied, before the locks are released; must neither fail nor block
+     * @param onOutcome learns whether they were applied, before the locks are released, unless a storage failure
+     *     leaves that unknown; must neither fail nor block
      */
     public void commitChangesOf(WriteUnit source, Consumer<Boolean> onOutcome, Operation operation) {
         propose(source.changes(), _ -> {}, onOutcome, operation).await(operation);
@@ -154,9 +160,9 @@ public final class WriteUnit implements AutoCloseable {
             Consumer<List<UpdateQueue.Combined>> dequeue,
             Consumer<Boolean> onOutcome,
             Operation operation) {
-        Check.that(!committed, "a write unit commits once");
+        Check.that(!proposed, "a write unit commits once");
         snapshot.close();
-        committed = true;
+        proposed = true;
         return new PendingCommit(
                 primary.leadership(),
                 units.proposer().propose(locks, list, dequeue, onOutcome, operation),
@@ -165,7 +171,7 @@ public final class WriteUnit implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!committed) {
+        if (!proposed) {
             snapshot.close();
             locks.close();
         }

@@ -3,6 +3,7 @@ package io.ostraka.node.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -68,7 +69,8 @@ class StoredCollectionTest {
     }
 
     private static final Namespace THINGS = new Namespace("test", "things");
-    private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{k: 1}"));
+    private static final ShardKey KEY =
+            ShardKey.parse(BsonDocument.parse("{k: 1}")).withHashVersion(HashVersion.V3);
     private static final int KEYS = 12;
 
     private final Kind kind;

@@ -9,11 +9,11 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
-import io.ostraka.storage.Rows;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,9 +94,9 @@ class PurgedRangeTest {
         donor.run(String.format(Locale.ROOT, "{cleanupOrphaned: '%s'}", namespace));
         CollectionEntry collection = member.views().catalog().get(namespace);
         try (View past = member.views().at(before).orElseThrow();
-                Rows records = past.records(collection)) {
+                RecordCursor records = past.stored(collection).scan()) {
             long count = 0;
-            for (boolean found = records.first(); found; found = records.next()) {
+            while (records.next()) {
                 count++;
             }
             assertThat(count).isEqualTo(past.totals(collection).owned());
