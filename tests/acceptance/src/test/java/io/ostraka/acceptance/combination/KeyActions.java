@@ -158,7 +158,9 @@ final class KeyActions {
     }
 
     private static void reshardReversibly(Turn turn) {
-        Optional<BsonDocument> previous = turn.collection().shardKey;
+        // Until a reversible resharding is finalized, only a repetition of its command succeeds, and that changes
+        // nothing.
+        Optional<BsonDocument> previous = turn.collection().previousKey.or(() -> turn.collection().shardKey);
         if (changeKey(turn, resharding(turn).append("reversible", BsonBoolean.TRUE))) {
             turn.collection().previousKey = previous;
         }
