@@ -152,7 +152,12 @@ final class ChangeEvents {
                 .stream()
                 .map(StoredRecord::document)
                 .toList();
-        if (equal.size() < 2) {
+        // A sole match may have had its shard key updated since, but a key that derives from the _id cannot change.
+        boolean keyIsFixed = collection
+                .ownership()
+                .filter(ownership -> ownership.key().isOfId())
+                .isPresent();
+        if (equal.size() < 2 && (!keyIsFixed || Lookup.isUnique(collection))) {
             return equal.stream().findFirst();
         }
         ShardKey key = collection.ownership().orElseThrow().key();
