@@ -23,7 +23,7 @@ sealed interface Layout permits InsertionOrder, KeyOrder, SeriesOrder {
         };
     }
 
-    /** Returns the ID that the record with a number has, if that record exists. */
+    /** Returns the ID of the record with a number, which may not exist. Returns empty if the layout cannot tell. */
     Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number);
 
     /** Returns the record with a number, but only if that costs less than a lookup in an index. */

@@ -5,6 +5,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,6 +15,7 @@ public final class RecordCursor implements AutoCloseable {
     private final StoredCollection collection;
     private final Rows rows;
     private final byte[] from;
+    private final byte[] to;
 
     /** Whether the rows are the records themselves, and not the entries of a stored index. */
     private final boolean hasDocuments;
@@ -22,10 +24,16 @@ public final class RecordCursor implements AutoCloseable {
     private boolean started;
 
     RecordCursor(
-            StoredCollection collection, Rows rows, byte[] from, boolean hasDocuments, Predicate<byte[]> included) {
+            StoredCollection collection,
+            Rows rows,
+            byte[] from,
+            byte[] to,
+            boolean hasDocuments,
+            Predicate<byte[]> included) {
         this.collection = collection;
         this.rows = rows;
         this.from = from;
+        this.to = to;
         this.hasDocuments = hasDocuments;
         this.included = included;
     }
@@ -34,10 +42,12 @@ public final class RecordCursor implements AutoCloseable {
     public boolean next() {
         boolean found = started ? rows.next() : rows.seek(from);
         started = true;
-        while (found && !included.test(rows.key())) {
-            found = rows.next();
+        for (; found && Arrays.compareUnsigned(rows.key(), to) < 0; found = rows.next()) {
+            if (included.test(rows.key())) {
+                return true;
+            }
         }
-        return found;
+        return false;
     }
 
     public RecordId id() {
@@ -55,7 +65,7 @@ public final class RecordCursor implements AutoCloseable {
         return IndexStore.keyString(rows.key());
     }
 
-    /** Returns the bytes from which a scan of the same kind can resume, also in a later snapshot. */
+    /** Returns the bytes from which a scan of the same index can resume, also in a later snapshot. */
     public byte[] position() {
         return rows.key();
     }

@@ -37,7 +37,7 @@ public final class RecordSampler {
             if (numbers == null) {
                 long draws = Math.min(
                         (long) DRAWS_PER_SAMPLE * count, count * totals.documents() / Math.max(1, totals.owned()));
-                drawByPosition(draws, random, () -> {}, record -> {
+                drawByOrdinal(draws, random, () -> {}, record -> {
                     var _ = accept.test(record.document());
                 });
             } else if (totals.owned() <= count) {
@@ -78,24 +78,29 @@ public final class RecordSampler {
      * Visits a uniform sample of up to {@code count} distinct records in their stored order. It steps over the other records, and over
      * whole blocks of a time series without decoding them.
      */
-    public void drawByPosition(long count, LongSupplier random, Runnable checkAlive, Consumer<RecordCursor> visitor) {
+    public void drawByOrdinal(long count, LongSupplier random, Runnable checkAlive, Consumer<RecordCursor> visitor) {
         long total = collection.totals().documents();
-        Set<Long> positions = new TreeSet<>();
+        Set<Long> ordinals = new TreeSet<>();
         // Floyd's algorithm.
         for (long last = Math.max(0, total - count); last < total; last++) {
-            if (!positions.add(Math.floorMod(random.getAsLong(), last + 1))) {
-                positions.add(last);
+            if (!ordinals.add(Math.floorMod(random.getAsLong(), last + 1))) {
+                ordinals.add(last);
             }
         }
         Rows rows = collection.records().sequentialRows(collection.snapshot());
-        try (RecordCursor records =
-                new RecordCursor(collection, rows, collection.records().start(), true, _ -> true)) {
+        try (RecordCursor records = new RecordCursor(
+                collection,
+                rows,
+                collection.records().start(),
+                collection.records().end(),
+                true,
+                _ -> true)) {
             boolean found = records.next();
             long at = 0;
-            for (long position : positions) {
-                while (found && at < position) {
+            for (long ordinal : ordinals) {
+                while (found && at < ordinal) {
                     checkAlive.run();
-                    long step = Math.min(MAX_SKIP, position - at);
+                    long step = Math.min(MAX_SKIP, ordinal - at);
                     found = rows.skip(step) == step;
                     at += step;
                 }

@@ -31,7 +31,7 @@ public final class RecordSpan {
     }
 
     /** Whether the records are sorted by all fields of a key, so that a span holds its whole range. */
-    public static boolean isExact(ReadableCollection collection, ShardKey key) {
+    public static boolean isSortedBy(ReadableCollection collection, ShardKey key) {
         return Layout.of(collection).sortedFields(key) == key.size();
     }
 

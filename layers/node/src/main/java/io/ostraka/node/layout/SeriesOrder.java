@@ -28,7 +28,7 @@ record SeriesOrder() implements Layout {
         return Optional.empty();
     }
 
-    /** The metadata can be an array or a document, so its order is not that of a shard key. */
+    /** The metadata can be an array or a document, so no span holds exactly one shard key range. */
     @Override
     public int sortedFields(ShardKey key) {
         return 0;

@@ -9,6 +9,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
 import java.util.Arrays;
@@ -22,8 +23,8 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A collection's records in the order of a shard key, through an index that begins with that key. In key order, the records are that
- * index themselves. Chunk bounds are prefixes of the index's keys, so a range of shard keys is a range of entries.
+ * A collection's records in the order of a shard key, through an index that begins with that key. If the index is implicit, the
+ * records are its entries. Chunk bounds are prefixes of the index's keys, so a range of shard keys is a range of entries.
  */
 @NullMarked
 public final class ShardKeyIndex {
@@ -50,7 +51,7 @@ public final class ShardKeyIndex {
     }
 
     /** Whether an index allows sharding by a key: it has the key's order, and one entry for each document. */
-    public static boolean supports(IndexEntry index, ShardKey key) {
+    public static boolean allowsSharding(IndexEntry index, ShardKey key) {
         return index.multikey() == 0 && hasOrderOf(index, key);
     }
 
@@ -60,21 +61,30 @@ public final class ShardKeyIndex {
                 && index.definition().supports(key);
     }
 
-    /** Scans a range in shard key order, from its start or after a position. Each document appears once. */
+    /**
+     * Scans a range in shard key order, from its start or after a position. Each document appears once.
+     *
+     * <p>A write or an index build can make another index the best. The scan then restarts, because the position is of no use.
+     */
     public RecordCursor scan(KeyRange range, Optional<byte[]> after) {
+        // Storage skips known runs of tombstones only for an iterator over a whole index.
+        return scan(range, after, entries.end());
+    }
+
+    private RecordCursor scan(KeyRange range, Optional<byte[]> after, byte[] iteratorEnd) {
         byte[] min = entries.from(range.min());
-        byte[] from = after.map(RecordSpan::successor)
+        byte[] from = after.filter(position -> Keys.getInt(position, 0) == entries.ident())
+                .map(RecordSpan::successor)
                 .filter(resumed -> Arrays.compareUnsigned(resumed, min) > 0)
                 .orElse(min);
-        byte[] to = entries.from(range.max());
         Rows rows;
         if (index.isImplicit()) {
-            rows = collection.snapshot().sequentialRows(entries.family(), entries.start(), to);
+            rows = collection.snapshot().sequentialRows(entries.family(), entries.start(), iteratorEnd);
         } else {
             index.checkReadable();
-            rows = collection.snapshot().rows(entries.family(), entries.start(), to);
+            rows = collection.snapshot().rows(entries.family(), entries.start(), iteratorEnd);
         }
-        return new RecordCursor(collection, rows, from, index.isImplicit(), firstEntries());
+        return new RecordCursor(collection, rows, from, entries.from(range.max()), index.isImplicit(), firstEntries());
     }
 
     /** An array in a field after the shard key gives a document several entries. The first one stands for it. */
@@ -96,12 +106,14 @@ public final class ShardKeyIndex {
      * @param included selects the records whose documents the batch needs
      * @return whether the range has ended
      */
-    public boolean read(
+    public boolean fillBatch(
             KeyRange range, Optional<byte[]> after, Predicate<RecordId> included, DocumentBatch batch, Clock clock) {
-        try (RecordCursor cursor = scan(range, after)) {
-            if (!index.isImplicit() || index.multikey() != 0) {
+        if (!index.isImplicit() || index.multikey() != 0) {
+            try (RecordCursor cursor = scan(range, after)) {
                 return new BatchFetcher(collection, batch, clock).fetchAll(cursor, included);
             }
+        }
+        try (RecordCursor cursor = scan(range, after, entries.from(range.max()))) {
             while (cursor.next()) {
                 if (!batch.add(
                         cursor.position(),
@@ -165,9 +177,5 @@ public final class ShardKeyIndex {
         long whole = snapshot.estimatedBytes(entries.family(), entries.start(), entries.end());
         return OptionalLong.of(
                 (long) ((double) part / Math.max(1, whole) * collection.totals().bytes()));
-    }
-
-    int ident() {
-        return entries.ident();
     }
 }

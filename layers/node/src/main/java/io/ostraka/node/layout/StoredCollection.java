@@ -36,7 +36,7 @@ public final class StoredCollection {
         return document == null ? Optional.empty() : Optional.of(RawDocument.of(document));
     }
 
-    /** Returns the ID that the record with a number has, if it exists. See {@link RecordsByNumber} for past snapshots. */
+    /** Returns the ID of the record with a number, which may not exist. See {@link RecordsByNumber} for past snapshots. */
     public Optional<RecordId> locate(long number) {
         return layout().locate(snapshot, records, number);
     }
@@ -71,14 +71,15 @@ public final class StoredCollection {
     }
 
     private RecordCursor cursor(Rows rows, RecordSpan span) {
-        return new RecordCursor(this, rows, span.start(), true, _ -> true);
+        return new RecordCursor(this, rows, span.start(), span.end(), true, _ -> true);
     }
 
     /** Scans an index in key order. A document appears once for each of its keys. */
     public RecordCursor scanIndex(IndexEntry index) {
         index.checkReadable();
         IndexStore entries = index.store();
-        return new RecordCursor(this, entries.rows(snapshot), entries.start(), index.isImplicit(), _ -> true);
+        return new RecordCursor(
+                this, entries.rows(snapshot), entries.start(), entries.end(), index.isImplicit(), _ -> true);
     }
 
     /** Returns the index that has the records in the order of a shard key, if there is one. */
@@ -94,18 +95,16 @@ public final class StoredCollection {
     }
 
     /**
-     * Scans the records that may lie in a shard key range. Those are all records if the index of a hashed shard key has been dropped.
-     *
-     * @param after a position; the scan restarts if it belongs to another index
+     * Scans a shard key range as {@link ShardKeyIndex#scan} does, or the whole collection if it has no shard key index. The index of a
+     * hashed shard key can be dropped.
      */
     public RecordCursor scanCandidates(ShardKey key, KeyRange range, Optional<byte[]> after) {
-        Optional<ShardKeyIndex> index = byShardKey(key);
-        int ident = index.map(ShardKeyIndex::ident).orElse(collection.ident());
-        Optional<byte[]> resumed = after.filter(position -> Keys.getInt(position, 0) == ident);
         RecordSpan all = RecordSpan.all(collection);
-        return index.isPresent()
-                ? index.get().scan(range, resumed)
-                : scan(resumed.map(all::afterPosition).orElse(all));
+        return byShardKey(key)
+                .map(index -> index.scan(range, after))
+                .orElseGet(() -> scan(after.filter(position -> Keys.getInt(position, 0) == collection.ident())
+                        .map(all::afterPosition)
+                        .orElse(all)));
     }
 
     public RecordSampler sampler() {

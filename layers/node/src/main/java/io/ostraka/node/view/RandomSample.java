@@ -57,7 +57,7 @@ final class RandomSample {
                 return Optional.empty();
             }
             stored.sampler()
-                    .drawByPosition(
+                    .drawByOrdinal(
                             sample.count(),
                             selection.context().splitRandom()::nextLong,
                             selection.context().interruption()::check,

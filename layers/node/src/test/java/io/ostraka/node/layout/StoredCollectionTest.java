@@ -242,7 +242,7 @@ class StoredCollectionTest {
         Batch batch = new Batch();
         do {
             batch.left = 3_000;
-        } while (!index.read(range, batch.last, _ -> true, batch, Clock.SYSTEM));
+        } while (!index.fillBatch(range, batch.last, _ -> true, batch, Clock.SYSTEM));
         return batch.documents;
     }
 

@@ -68,7 +68,7 @@ final class MigrationFeed extends CopyFeed {
                 .byShardKey(key)
                 .orElseThrow(
                         () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
-                .read(donation.range(), after, included, batch, parts.clock());
+                .fillBatch(donation.range(), after, included, batch, parts.clock());
     }
 
     /** Earlier releases could shard a moved collection in which the scan finds the wrong documents for a range. */

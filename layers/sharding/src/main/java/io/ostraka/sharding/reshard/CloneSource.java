@@ -43,7 +43,7 @@ final class CloneSource {
 
     /** Reads like {@link #readAll}, but only some ranges of a key. It seeks to them if the records are in that order. */
     boolean readRanges(ShardKey key, KeyRanges ranges, byte[] after, SharedScan.Visitor visitor) {
-        if (!RecordSpan.isExact(collection, key)) {
+        if (!RecordSpan.isSortedBy(collection, key)) {
             return readAll(
                     after,
                     (position, document) ->

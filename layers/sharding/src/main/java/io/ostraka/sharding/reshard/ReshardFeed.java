@@ -113,7 +113,7 @@ final class ReshardFeed extends CopyFeed {
     /** Recipients whose documents are contiguous read only those, each at its own pace. */
     private Optional<SharedScan> sharedScan(CollectionEntry collection) {
         return donor.sharedScan()
-                .filter(_ -> !RecordSpan.isExact(collection, donor.plan().key()));
+                .filter(_ -> !RecordSpan.isSortedBy(collection, donor.plan().key()));
     }
 
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */

@@ -84,7 +84,7 @@ public record SupportingIndex(
         List<IndexDefinition> missing = new ArrayList<>();
         if (collection.stream()
                 .flatMap(entry -> entry.indexes().stream())
-                .noneMatch(index -> ShardKeyIndex.supports(index, key))) {
+                .noneMatch(index -> ShardKeyIndex.allowsSharding(index, key))) {
             missing.add(definition(new BsonDocument("hidden", BsonBoolean.TRUE).append("keyDefaults", key.defaults())));
         }
         // What answers queries: made where it costs nothing, as it is without defaults.
@@ -101,7 +101,7 @@ public record SupportingIndex(
 
     private Optional<IndexDefinition> onKey(Optional<CollectionEntry> collection, boolean isEmpty) {
         boolean there = collection
-                .map(entry -> entry.indexes().stream().anyMatch(index -> ShardKeyIndex.supports(index, key)))
+                .map(entry -> entry.indexes().stream().anyMatch(index -> ShardKeyIndex.allowsSharding(index, key)))
                 .orElse(false);
         boolean uniqueThere = collection
                 .map(entry -> entry.indexes().stream().anyMatch(this::isUniqueOnKey))
@@ -196,7 +196,8 @@ public record SupportingIndex(
     /** Fails with the reason why an existing index on the shard key fields cannot serve as the shard key index. */
     private void explainUnusableIndex(CollectionEntry collection) {
         for (IndexEntry index : collection.indexes()) {
-            if (key.isSupportedBy(index.definition().keyPattern().toBson()) && !ShardKeyIndex.supports(index, key)) {
+            if (key.isSupportedBy(index.definition().keyPattern().toBson())
+                    && !ShardKeyIndex.allowsSharding(index, key)) {
                 throw INVALID_OPTIONS.because(
                         "Cannot shard '%s' by %s: index '%s' starts with the shard key but %s",
                         namespace, key, index.name(), obstacle(index));
