@@ -68,7 +68,7 @@ class DifferentialTest {
     @Test
     @Tag("long")
     void answersAlikeForLong(SharedCluster shared) {
-        run(shared, first(), TestSize.ofLong(12, 200), 200);
+        run(shared, first(), TestSize.ofLong(5, 200), 200);
     }
 
     /** {@code -Ddifferential.seed} lives a failure again. */

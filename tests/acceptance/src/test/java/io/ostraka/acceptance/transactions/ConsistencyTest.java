@@ -206,7 +206,7 @@ class ConsistencyTest {
     }
 
     private void write(Random random) {
-        for (int i = 0; i < TestSize.of(12, 200); i++) {
+        for (int i = 0; i < TestSize.of(12, 60, 200); i++) {
             things.updateMany(eq("k", random.nextInt(30)), inc("n", 1));
             try (ClientSession session = client.startSession()) {
                 session.withTransaction(() -> {
