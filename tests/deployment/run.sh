@@ -28,6 +28,8 @@ build() {
   buildah commit --quiet --rm base debian:12-slim
   buildah build --isolation chroot --pull-never --tag ostraka --file "$root/packaging/docker/Dockerfile" "$dist"
   buildah from --pull-never --name ostraka ostraka
+  # Buildah 1.28 can mount the image's anonymous volume over a bind mount with the same path.
+  buildah config --volume /data/db- ostraka
   ln -s "$(buildah mount ostraka)" "$work/rootfs"
   buildah inspect --type image ostraka > "$work/image.json"
 }
