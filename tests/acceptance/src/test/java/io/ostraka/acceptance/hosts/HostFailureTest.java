@@ -61,7 +61,11 @@ class HostFailureTest {
         Reshardings reshardings = new Reshardings(List.of("d.things"));
         List<String> killed = new ArrayList<>();
         List<Workload> work = List.of(
-                new Inserts(), new Increments(), new WholeCollection(10_000, 20), new Bank(seed), new ListAppend(seed));
+                new Inserts(),
+                new Increments(),
+                new WholeCollection(10_000, TestSize.ofLong(8, 20)),
+                new Bank(seed),
+                new ListAppend(seed));
         try (Hosts hosts = new Hosts(folder)) {
             String uri = hosts.uri(OPTIONS);
             // What an administrator asks for may take as long as writers make it wait.
@@ -76,7 +80,7 @@ class HostFailureTest {
                                             client,
                                             new Document("shardCollection", each)
                                                     .append("key", new Document("_id", 1)))));
-                            fail(hosts, List.of(chunks, reshardings), random, seconds, killed);
+                            fail(hosts, List.of(chunks, reshardings), work, random, seconds, killed);
                         },
                         "seed " + seed);
                 System.out.println(chunks.summary() + ", " + reshardings.summary() + ", killed " + killed);
@@ -103,11 +107,14 @@ class HostFailureTest {
     }
 
     /** Kills a host after some seconds, and has it back after some more, until the time is over. */
-    private static void fail(Hosts hosts, List<Changes> changes, Random random, int seconds, List<String> killed) {
+    private static void fail(
+            Hosts hosts, List<Changes> changes, List<Workload> work, Random random, int seconds, List<String> killed) {
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         long last = end + ENOUGH_WITHIN.toNanos();
         BooleanSupplier goOn = () -> System.nanoTime() - end < 0
-                || System.nanoTime() - last < 0 && !changes.stream().allMatch(Changes::isEnough);
+                || System.nanoTime() - last < 0
+                        && !(changes.stream().allMatch(Changes::isEnough)
+                                && work.stream().allMatch(Workload::isEnough));
         List<CompletableFuture<Void>> changing = changes.stream()
                 .map(each -> start(() -> {
                     try (MongoClient client = MongoClients.create(hosts.uri(OPTIONS))) {
