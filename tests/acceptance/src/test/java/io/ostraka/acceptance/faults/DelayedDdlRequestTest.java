@@ -126,7 +126,8 @@ class DelayedDdlRequestTest {
     /** A resumed {@code movePrimary} would otherwise move a database that the client has since recreated. */
     @Test
     void retriedMovePrimaryWaitsForTheCleanup() {
-        run(INSERT);
+        // The old primary shard can drop the emptied collection by itself, but not the view.
+        run(INSERT + VIEW);
         network.drop(frame -> body(frame).getFirstKey().equals("_shardsvrDropEmptied"));
         String limited = MOVE_PRIMARY + ", maxTimeMS: 300";
         Awaiting.await(() -> {
