@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs every command as nobody and as each built-in role. {@code -Dmatrix.write=true} records MongoDB's answers. */
 class AuthorizationMatrixTest {
     private static final Path MATRIX = Path.of("src/test/resources/authorization-matrix.txt");
+
+    /** The commands that MongoDB lacks. Their rows state what Ostraka allows. */
+    private static final List<String> EXTENSIONS = List.of("finalizeReshardCollection", "revertReshardCollection");
+
     private static final int UNAUTHORIZED = 13;
     private static final List<String> USERS = Stream.concat(
                     Stream.of("nobody", "noRoles"), BuiltinRoles.namesIn("admin").stream())
@@ -122,7 +126,9 @@ class AuthorizationMatrixTest {
                 AccessCluster.createRoot(host);
                 Map<String, MongoClient> users = logIn(host);
                 for (String[] row : rows) {
-                    row[column] = allowed(users, row[0]);
+                    if (EXTENSIONS.stream().noneMatch(row[0]::contains)) {
+                        row[column] = allowed(users, row[0]);
+                    }
                 }
             }
         }
