@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -107,8 +108,17 @@ class ShardKeyAnalysisTest {
                 MongoClient client = MongoClients.create(servers.mongodb(sharded))) {
             client.getDatabase(DATABASE).drop();
             checkCharacteristics(client);
-            checkSampling(client, client);
+            checkSampling(client, client, () -> hasStoredAProbe(client));
         }
+    }
+
+    /** A MongoDB shard discards its router's samples until it has refreshed the configuration itself. */
+    private static boolean hasStoredAProbe(MongoClient client) {
+        Document sampling = new Document("ns", DATABASE + ".probe").append("sampledReadsCount", new Document("$gt", 0));
+        return client.getDatabase("admin")
+                        .aggregate(List.of(Document.parse("{$currentOp: {}}"), new Document("$match", sampling)))
+                        .first()
+                != null;
     }
 
     private static void checkCharacteristics(MongoClient client) {
@@ -147,6 +157,10 @@ class ShardKeyAnalysisTest {
     }
 
     private static void checkSampling(MongoClient admin, MongoClient application) {
+        checkSampling(admin, application, () -> true);
+    }
+
+    private static void checkSampling(MongoClient admin, MongoClient application, BooleanSupplier shardIsReady) {
         run(admin, "{configureQueryAnalyzer: '@.c', mode: 'full', samplesPerSecond: 1}");
         assertThat(run(admin, "{configureQueryAnalyzer: '@.c', mode: 'full', samplesPerSecond: 50}"))
                 .containsEntry("oldConfiguration", Document.parse("{mode: 'full', samplesPerSecond: 1.0}"));
@@ -156,7 +170,7 @@ class ShardKeyAnalysisTest {
         long before = status(application, "totalSampledReadsCount");
         await(() -> {
             IntStream.range(0, 5).forEach(_ -> run(application, "{count: 'probe', $db: '@'}"));
-            return status(application, "totalSampledReadsCount") > before + 20;
+            return status(application, "totalSampledReadsCount") > before + 20 && shardIsReady.getAsBoolean();
         });
         WORKLOAD.lines().forEach(command -> application.getDatabase(DATABASE).runCommand(Document.parse(command)));
         await(
