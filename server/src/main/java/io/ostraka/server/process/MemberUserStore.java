@@ -66,7 +66,7 @@ record MemberUserStore(Views views, AtomicWrite writes) implements UserStore {
             RawDocument encoded = RawDocument.of(document);
             // Revoking access and changing a password must work on a full disk.
             boolean addsData = evaluation
-                    .get(collection, document.get("_id"))
+                    .get(collection, Objects.requireNonNull(document.get("_id")))
                     .map(old -> encoded.size() > old.size()
                             || !Objects.equals(old.toBson().get("customData"), document.get("customData")))
                     .orElse(true);

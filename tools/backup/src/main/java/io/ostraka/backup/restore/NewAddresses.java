@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -119,7 +120,7 @@ final class NewAddresses {
             member.write(
                     ROUTERS,
                     write -> StoredRows.all(write.view(), ROUTERS).forEach(router -> {
-                        var _ = write.delete(ROUTERS, router.get("_id"));
+                        var _ = write.delete(ROUTERS, Objects.requireNonNull(router.get("_id")));
                     }));
             member.write(SHARDS, write -> {
                 for (BsonDocument document : StoredRows.all(write.view(), SHARDS)) {
