@@ -21,7 +21,7 @@ public final class ProposalQueue {
     /**
      * Proposals that wait, to be decided together.
      *
-     * @param outcome completed by whoever decides them
+     * @param outcome completed when the proposals are applied or rejected
      */
     public record Pending(
             Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<ProposalOutcome> outcome)
