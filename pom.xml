@@ -24,6 +24,7 @@
     <module>layers/security</module>
     <module>layers/storage</module>
     <module>layers/replication</module>
+    <module>layers/replica-set</module>
     <module>layers/node</module>
     <module>layers/search</module>
     <module>layers/sharding</module>
@@ -101,6 +102,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replica-set</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-search</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId><version>${project.version}</version></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replica-set</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>

@@ -23,6 +23,9 @@ import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.TaskRunner;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.query.filter.FilterCompiler;
@@ -124,7 +127,7 @@ public final class Router implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final WireServer server;
     private final LoadBalancedConnections loadBalanced;
-    private final RouterPing ping;
+    private final TaskScope tasks;
     private final QueryAnalyzer analyzer;
 
     /** What people ask of a router that is a matter of a replica set's members. */
@@ -162,7 +165,10 @@ public final class Router implements AutoCloseable {
                 sessions, services.cursors(), operations, services.gather().transactions()::forget);
         CommonCommands.Parts common = common(parts, operations, ends);
         List<Command<?>> commands = new ArrayList<>(CommonCommands.of(common));
-        ping = new RouterPing(services.config(), services.shards(), parts.process(), parts.clock());
+        TaskRunner runner = new TaskRunner(parts.clock());
+        operations.showTasks(runner::describe);
+        tasks = runner.newScope();
+        RouterPing ping = new RouterPing(services.config(), services.shards(), parts.process(), parts.clock());
         RulesOfCluster settings =
                 new RulesOfCluster(services, new OtherRouters(services, client), ping.registered(), operations);
         analyzer = new AnalyzerOnCluster(services, settings)
@@ -220,11 +226,14 @@ public final class Router implements AutoCloseable {
                 server,
                 new ConnectionPins(
                         services.cursors(), services.gather().transactions().committer()));
-        server.everySecond(ends::expire);
-        server.everySecond(analyzer::flush);
-        server.everySecond(concerns::refreshIfExpired);
-        server.everySecond(monitor.traffic()::tick);
-        server.everySecond(resources::tick);
+        tasks.task("router-ping").interruptible().start(Trigger.NOW, ping);
+        tasks.task("default-concerns").interruptible().every(Duration.ofSeconds(1), _ -> concerns.refreshIfExpired());
+        tasks.task("housekeeping").onPlatformThread().every(Duration.ofSeconds(1), _ -> {
+            ends.expire();
+            monitor.traffic().tick();
+            resources.tick();
+        });
+        analyzer.start(tasks);
     }
 
     private BsonTimestamp snapshotTime(Operation operation) {
@@ -326,7 +335,7 @@ public final class Router implements AutoCloseable {
     @Override
     public void close() {
         loadBalanced.drain();
-        ping.close();
+        tasks.close();
         server.close();
         services.threads().close();
         client.close();

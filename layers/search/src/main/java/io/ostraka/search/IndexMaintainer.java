@@ -2,9 +2,10 @@ package io.ostraka.search;
 
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.time.Bell;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Signal;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
@@ -12,6 +13,7 @@ import io.ostraka.query.search.SearchIndexSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,55 +23,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a member's indexes in step with its catalog and its writes, on one thread that starts with the first index. Thread-safe. */
+/** Keeps a member's indexes in step with its catalog and its writes, in one task that starts with the first index. Thread-safe. */
 @NullMarked
 final class IndexMaintainer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IndexMaintainer.class);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Trigger WHEN_IDLE = Trigger.after(Duration.ofSeconds(1));
 
     /** After a crash, an index can be missing from the catalog until the log is replayed, so its files stay this long. */
     private static final long REPLAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-    /** Rings after each step of any index. */
-    final Bell progress = new Bell();
+    /** Signaled after each step of any index. */
+    final Signal progress = new Signal();
 
     private final SearchParts parts;
-    private final Bell work = new Bell();
+    private final Task task;
     private final Map<Integer, List<SearchIndex>> byCollection = new ConcurrentHashMap<>();
     private final Map<Integer, RecordLog.Position> truncated = new HashMap<>();
     private final Set<Path> dropped = new HashSet<>();
     private final Deadline replayed;
-    private @Nullable Thread thread;
-    private volatile boolean closed;
+    private final AtomicBoolean started = new AtomicBoolean();
 
     IndexMaintainer(SearchParts parts) {
         this.parts = parts;
+        task = parts.runner().newScope().task("search-indexer").onPlatformThread();
         replayed = Deadline.in(parts.clock(), REPLAY_MILLIS);
     }
 
-    synchronized void start() {
-        if (thread == null && !closed) {
-            thread = Thread.ofPlatform()
-                    .daemon()
-                    .name("search-indexer")
-                    .start(new RestartingLoop(parts.clock(), this::run));
+    void start() {
+        if (started.compareAndSet(false, true)) {
+            task.start(Trigger.NOW, _ -> round() ? Trigger.NOW : WHEN_IDLE);
         }
     }
 
     /** Ends the pause between two rounds. */
     void wake() {
         start();
-        work.ring();
+        task.wake();
     }
 
     Optional<SearchIndex> find(int ident, SearchIndexSpec spec) {
@@ -96,27 +94,15 @@ final class IndexMaintainer implements AutoCloseable {
         return byCollection.values().stream().flatMap(List::stream).toList();
     }
 
-    private void run() {
-        VectorInstructions.enable();
-        try {
-            for (CompletableFuture<Void> woken = work.next(); !closed; woken = work.next()) {
-                if (!round()) {
-                    var _ = parts.clock().await(woken, IDLE_NANOS);
-                }
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private boolean round() {
+        VectorInstructions.enable();
         boolean more = false;
         followCatalog();
         for (SearchIndex index : all()) {
             long began = parts.clock().nanos();
-            if (!closed && index.advance()) {
+            if (task.isRunning() && index.advance()) {
                 more = true;
-                parts.background().pace(began);
+                parts.runner().pacing().pace(began);
             }
         }
         try {
@@ -178,15 +164,7 @@ final class IndexMaintainer implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        closed = true;
-        work.ring();
-        try {
-            if (thread != null) {
-                thread.join();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        task.stop();
         all().forEach(index -> index.close(true));
     }
 }

@@ -6,8 +6,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.RunPermits;
+import io.ostraka.core.time.Signal;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.View;
@@ -59,7 +59,7 @@ final class SearchIndex {
 
     private final SearchParts parts;
     private final RecordLog log;
-    private final Bell unlocked;
+    private final Signal unlocked;
     private final ReentrantLock writing = new ReentrantLock(true);
     private final AtomicReference<@Nullable SearchSnapshot> shared = new AtomicReference<>();
     private volatile @Nullable Published published;
@@ -71,7 +71,7 @@ final class SearchIndex {
     private Deadline nextOpen;
 
     /** Opens no files yet. {@code unlocked} rings whenever a waiting search should try again. */
-    SearchIndex(SearchParts parts, int ident, SearchIndexSpec spec, Bell unlocked) {
+    SearchIndex(SearchParts parts, int ident, SearchIndexSpec spec, Signal unlocked) {
         this.parts = parts;
         this.ident = ident;
         this.spec = spec;
@@ -384,6 +384,6 @@ final class SearchIndex {
 
     private void unlock() {
         writing.unlock();
-        unlocked.ring();
+        unlocked.signalAll();
     }
 }

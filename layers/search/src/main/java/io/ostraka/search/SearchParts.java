@@ -1,6 +1,6 @@
 package io.ostraka.search;
 
-import io.ostraka.core.operation.BackgroundScheduler;
+import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.view.Views;
@@ -21,7 +21,7 @@ public record SearchParts(
         Views views,
         BiConsumer<RecordLog, RecordLog.Position> truncateLog,
         DiskMonitor disk,
-        BackgroundScheduler background,
+        TaskRunner runner,
         Clock clock) {
     /** Returns the disk space that builds and merges may use now. */
     long spareBytes() {

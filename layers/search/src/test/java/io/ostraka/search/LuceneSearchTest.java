@@ -20,9 +20,9 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.set.SetOpening;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
+import io.ostraka.replicaset.SetOpening;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -76,7 +76,7 @@ class LuceneSearchTest {
                 member.views(),
                 member::truncate,
                 member.diskMonitor(),
-                member.background(),
+                member.taskRunner(),
                 Clock.SYSTEM));
     }
 

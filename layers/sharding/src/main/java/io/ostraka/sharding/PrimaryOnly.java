@@ -5,7 +5,7 @@ import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSet;
 import org.jspecify.annotations.NullMarked;
 
 /** Rejects a shard's command on a secondary. A caller keeps using the last member that replied, however far it lags. */

@@ -1,30 +1,27 @@
 package io.ostraka.sharding;
 
-import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
-
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
-import io.ostraka.replication.Leadership;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.sharding.reshard.Resharder;
-import io.ostraka.sharding.shard.AbandonedBlocks;
-import io.ostraka.sharding.shard.AddressNews;
+import io.ostraka.sharding.shard.AddressReporter;
 import io.ostraka.sharding.shard.CollectionPreparation;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.DataSizesCommand;
@@ -42,6 +39,7 @@ import io.ostraka.sharding.shard.SplitCommand;
 import io.ostraka.sharding.shard.Splitter;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.VersionCommands;
+import io.ostraka.sharding.shard.WriteBlockCleaner;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.sharding.transaction.TransactionService;
 import io.ostraka.wire.client.ClusterClient;
@@ -90,21 +88,20 @@ public final class ShardServer implements AutoCloseable {
     private final Resharder resharder;
     private final Splitter splitter;
     private final RangeDeleter deleter;
-    private final AbandonedBlocks blocks;
+    private final WriteBlockCleaner blocks;
     private final TransactionService transactions;
-    /** What its jobs are part of; dead where it does not lead. */
-    private volatile Operation duty;
+    private final TaskScope term;
 
     private volatile boolean primary;
 
     private final ShardStatistics statistics;
 
-    public ShardServer(Parts parts) {
+    /** On a member that is not primary, {@code term} must have ended. */
+    public ShardServer(Parts parts, TaskScope term) {
+        this.term = term;
         member = parts.member();
         clock = parts.clock();
         client = parts.client();
-        duty = member.internal("shard", Deadline.never(clock));
-        duty.kill(NOT_WRITABLE_PRIMARY.because("not primary"));
         guard = parts.guard();
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
@@ -123,7 +120,8 @@ public final class ShardServer implements AutoCloseable {
                 parts.clock(),
                 RangeDeleter.Limits.DEFAULT,
                 parts.counters(),
-                member.background());
+                member.background(),
+                term);
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
@@ -145,7 +143,7 @@ public final class ShardServer implements AutoCloseable {
                 deleter,
                 parts.clock(),
                 MoveLimits.DEFAULT,
-                () -> duty,
+                term,
                 parts.counters());
         mover = new Mover(moving);
         resharder = new Resharder(moving, this::identity);
@@ -156,7 +154,8 @@ public final class ShardServer implements AutoCloseable {
                 config,
                 this::identity,
                 parts.clock(),
-                Splitter.Limits.DEFAULT);
+                Splitter.Limits.DEFAULT,
+                term);
         CollectionPreparation preparation = new CollectionPreparation(
                 member.views(),
                 member.collections(),
@@ -177,7 +176,7 @@ public final class ShardServer implements AutoCloseable {
                 new Identities(),
                 deleter,
                 preparation);
-        blocks = new AbandonedBlocks(member.views(), config, refresher, preparation, parts.clock());
+        blocks = new WriteBlockCleaner(member.views(), config, refresher, preparation);
         transactions = new TransactionService(new TransactionService.Parts(
                 member.views(),
                 member.transactionEnds(),
@@ -185,7 +184,7 @@ public final class ShardServer implements AutoCloseable {
                 parts.client(),
                 config,
                 () -> identity().orElseThrow().shard(),
-                () -> duty,
+                term,
                 clock));
         member.keepOplogFrom(this::followedFrom);
         parts.guard()
@@ -238,24 +237,17 @@ public final class ShardServer implements AutoCloseable {
     }
 
     /** Begins the background work, on the primary. */
-    public void start(Leadership leadership) {
-        duty = member.during(leadership);
+    public void start() {
         primary = true;
         deleter.start();
         splitter.start();
         resharder.start();
         mover.start();
-        blocks.start();
+        term.task("write-block-cleaner").every(WriteBlockCleaner.INTERVAL, blocks::check);
         transactions.start();
-        Thread.ofVirtual()
-                .name("address-news")
-                .start(new AddressNews(
-                        config,
-                        this::identity,
-                        member.set()::connectionString,
-                        member.set()::configuredAddress,
-                        clock,
-                        duty));
+        term.task("address-reporter")
+                .interruptible()
+                .start(Trigger.NOW, new AddressReporter(config, this::identity, member.set()));
     }
 
     /**
@@ -352,11 +344,8 @@ public final class ShardServer implements AutoCloseable {
     /** Stops the background work; moves under way go on when the shard is back. The member is closed by its owner. */
     @Override
     public void close() {
-        splitter.close();
-        blocks.close();
-        transactions.close();
+        term.close();
         mover.close();
         resharder.close();
-        deleter.close();
     }
 }

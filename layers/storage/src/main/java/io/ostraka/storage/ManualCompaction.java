@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class ManualCompaction {
                         rewriteLastLevel ? BottommostLevelCompaction.kForceOptimized : BottommostLevelCompaction.kSkip)
                 .setCanceled(false)) {
             try {
-                var _ = Thread.ofPlatform().daemon().name("compaction-monitor").start(() -> {
+                Async.platformExecutor("compaction-monitor").execute(() -> {
                     while (poll(options)) {
                         Clock.SYSTEM.pause(POLL_NANOS);
                     }

@@ -6,6 +6,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.User;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class DemoWorkload implements AutoCloseable {
                 .mapToObj(i -> event(first + i * PRELOADED_MILLIS / PRELOADED))
                 .toList());
         tenants = new DemoTenants(connection);
-        running = CompletableFuture.runAsync(this::run, Thread.ofVirtual().name("demo")::start);
+        running = Async.run("demo", this::run);
     }
 
     private void create(String collection, Document key) {

@@ -7,7 +7,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.set.StandaloneMode;
+import io.ostraka.replicaset.StandaloneMode;
 import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.SecurityOptions;

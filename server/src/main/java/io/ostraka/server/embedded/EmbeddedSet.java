@@ -3,9 +3,9 @@ package io.ostraka.server.embedded;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.StartRefused;
 import java.util.ArrayList;
@@ -51,13 +51,13 @@ final class EmbeddedSet {
         members.forEach(member -> member.member().set().moved(addresses));
         ReplicaSet first = members.getFirst().member().set();
         if (first.state() == MemberState.STARTUP) {
-            List<SetConfig.Member> all = new ArrayList<>();
+            List<ReplicaSetConfig.Member> all = new ArrayList<>();
             for (int i = 0; i < members.size(); i++) {
                 all.add(member(i));
             }
             first.changes()
                     .initiate(
-                            Optional.of(new SetConfig(name, 1, 0, all, new BsonDocument())),
+                            Optional.of(new ReplicaSetConfig(name, 1, 0, all, new BsonDocument())),
                             operation("replSetInitiate"));
         }
         MemberProcess primary = awaitPrimary();
@@ -72,13 +72,13 @@ final class EmbeddedSet {
         }
     }
 
-    private SetConfig.Member member(int number) {
-        return new SetConfig.Member(number, members.get(number).address(), 1, true, false, new BsonDocument());
+    private ReplicaSetConfig.Member member(int number) {
+        return new ReplicaSetConfig.Member(number, members.get(number).address(), 1, true, false, new BsonDocument());
     }
 
-    private void add(ReplicaSet primary, SetConfig.Member added) {
-        SetConfig config = primary.config().orElseThrow();
-        List<SetConfig.Member> all = new ArrayList<>(config.members());
+    private void add(ReplicaSet primary, ReplicaSetConfig.Member added) {
+        ReplicaSetConfig config = primary.config().orElseThrow();
+        List<ReplicaSetConfig.Member> all = new ArrayList<>(config.members());
         all.removeIf(there -> there.id() == added.id());
         all.add(added);
         primary.changes()

@@ -94,7 +94,7 @@ final class JsonLine {
         String module = part.length > 2 ? part[2] : part[part.length - 1];
         String component = switch (module) {
             case "storage" -> "STORAGE";
-            case "replication" -> "REPL";
+            case "replication", "replicaset" -> "REPL";
             case "sharding", "router" -> "SHARDING";
             case "wire" -> "NETWORK";
             case "query" -> "QUERY";

@@ -117,7 +117,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
             case "control" -> List.of("CONTROL", "io.ostraka.server");
             case "network" -> List.of("NETWORK", "io.ostraka.wire");
             case "query" -> List.of("QUERY", "io.ostraka.query");
-            case "replication" -> List.of("REPL", "io.ostraka.replication");
+            case "replication" -> List.of("REPL", "io.ostraka.replication", "io.ostraka.replicaset");
             case "sharding" -> List.of("SHARDING", "io.ostraka.sharding", "io.ostraka.router");
             case "storage" -> List.of("STORAGE", "io.ostraka.storage");
             default -> List.of();

@@ -8,18 +8,20 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
@@ -57,7 +59,6 @@ final class BindingCheck {
     private final ConfigLink config;
     private final Clock clock;
     private final AtomicReference<State> state = new AtomicReference<>(State.UNCHECKED);
-    private final AtomicBoolean retrying = new AtomicBoolean();
 
     BindingCheck(ShardServer.Parts parts, Supplier<Optional<ShardIdentity>> identity) {
         set = parts.member().set();
@@ -98,7 +99,7 @@ final class BindingCheck {
         return protocol != null
                 && protocol.document().get(ClusterProtocol.REPLICA_SET_ID) instanceof BsonObjectId bound
                 && set.config()
-                        .flatMap(SetConfig::setId)
+                        .flatMap(ReplicaSetConfig::setId)
                         .filter(mine -> !mine.equals(bound.getValue()))
                         .isPresent();
     }
@@ -122,17 +123,16 @@ final class BindingCheck {
         advance(State.ACCEPTED);
     }
 
-    /** Repeats a check that has not accepted the member. Secondaries learn of an {@code addShard} in this way. */
-    void retryInBackground() {
-        if (state.get() != State.ACCEPTED && retrying.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("shard-binding").start(() -> {
-                try {
-                    refresh(BACKGROUND_TIMEOUT_MILLIS);
-                } finally {
-                    retrying.set(false);
-                }
-            });
-        }
+    /** Repeats the check until it accepts the member. Secondaries learn of an {@code addShard} in this way. */
+    void start(TaskScope tasks) {
+        Trigger later = Trigger.after(Duration.ofSeconds(1));
+        tasks.task("shard-binding").interruptible().start(later, _ -> {
+            if (state.get() == State.ACCEPTED) {
+                return Trigger.DONE;
+            }
+            refresh(BACKGROUND_TIMEOUT_MILLIS);
+            return later;
+        });
     }
 
     private void refresh(long timeoutMillis) {
@@ -155,7 +155,7 @@ final class BindingCheck {
                 .filter(row -> row.id().equals(name))
                 .findFirst()
                 .flatMap(ShardRow::replicaSetId);
-        return bound.isEmpty() || bound.equals(set.config().flatMap(SetConfig::setId))
+        return bound.isEmpty() || bound.equals(set.config().flatMap(ReplicaSetConfig::setId))
                 ? State.ACCEPTED
                 : State.REPLACED;
     }

@@ -1,12 +1,14 @@
 package io.ostraka.server.process;
 
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.set.LeaderTasks;
-import io.ostraka.node.set.SetIdentity;
+import io.ostraka.node.member.PrimaryServices;
+import io.ostraka.replicaset.SetIdentity;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.MemberStore;
@@ -79,17 +81,17 @@ final class ClusterRole {
         follow(parts);
         commands.addAll(shardCommands.like(shard.get().commands()));
         SetIdentity identity = parts.member().set().identity();
-        LeaderTasks tasks = parts.member().leaderTasks();
-        tasks.add(tasks.supervised(
-                "cluster-identity",
-                leadership -> identity.awaitAttached(
-                        new RestoreCheck(parts.client())::confirms,
-                        parts.member().during(leadership))));
+        PrimaryServices services = parts.member().primaryServices();
+        services.add(term -> {
+            term.task("cluster-identity")
+                    .once(operation -> identity.awaitAttached(new RestoreCheck(parts.client())::confirms, operation));
+            return () -> {};
+        });
         BooleanSupplier mayAct =
                 () -> identity.isAttached() && binding.map(BindingCheck::passes).orElse(true);
-        tasks.addWhen(mayAct, leadership -> {
-            ShardServer leading = newShardServer(parts);
-            leading.start(leadership);
+        services.addWhen(mayAct, term -> {
+            ShardServer leading = newShardServer(parts, term);
+            leading.start();
             shard.set(leading);
             shardCommands.set(leading.commands());
             return () -> {
@@ -102,50 +104,57 @@ final class ClusterRole {
         sections.put("twoPhaseCommitCoordinator", () -> shard.get().coordinatorStatistics());
     }
 
-    private ShardServer newShardServer(ShardServer.Parts parts) {
-        ShardServer server = new ShardServer(parts);
+    private ShardServer newShardServer(ShardServer.Parts parts, TaskScope term) {
+        ShardServer server = new ShardServer(parts, term);
         binding.ifPresent(check -> server.config().checkFirstContactWith(check::refreshAndEnforce));
         return server;
     }
 
     private void follow(ShardServer.Parts parts) {
-        ShardServer following = newShardServer(parts);
+        ShardServer following = newShardServer(parts, noTerm(parts.member()));
         shard.set(following);
         shardCommands.set(following.commands());
     }
 
-    private void lead(Member member, Clock clock, Function<CatalogStore, ConfigServer.Parts> parts) {
-        Operation none = member.internal("catalog", Deadline.never(clock));
-        ConfigServer unstarted = ConfigServer.unstarted(parts.apply(new MemberStore(
+    /** Returns a scope that has already ended, for servers on a member that is not primary. */
+    private static TaskScope noTerm(Member member) {
+        TaskScope scope = member.taskRunner().newScope();
+        scope.end(ErrorCode.NOT_WRITABLE_PRIMARY.because("not primary"));
+        return scope;
+    }
+
+    private static MemberStore store(Member member, Operation lifetime) {
+        return new MemberStore(
                 member.views(),
                 member.collections(),
                 member.atomicWrite(),
                 member.set().format(),
                 member.clock(),
                 member.settings().clock(),
-                none)));
+                lifetime);
+    }
+
+    private void lead(Member member, Clock clock, Function<CatalogStore, ConfigServer.Parts> parts) {
+        ConfigServer unstarted = ConfigServer.unstarted(
+                parts.apply(store(member, member.internal("catalog", Deadline.never(clock)))), noTerm(member));
         rejoinCheck = unstarted::checkRejoin;
         member.set().format().checkUpgradeWith(unstarted::checkFormatUpgrade);
         commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));
-        member.leaderTasks().addWhen(member.set().identity()::isAttached, leadership -> {
-            MemberStore store = new MemberStore(
-                    member.views(),
-                    member.collections(),
-                    member.atomicWrite(),
-                    member.set().format(),
-                    member.clock(),
-                    member.settings().clock(),
-                    member.during(leadership));
+        member.primaryServices().addWhen(member.set().identity()::isAttached, term -> {
+            MemberStore store = store(member, term.operation());
             store.prepare();
             ConfigServer leading;
             try {
-                leading = ConfigServer.start(parts.apply(store));
+                leading = ConfigServer.start(parts.apply(store), term);
             } catch (StorageFailure e) {
-                configCommands.failDuring(
-                        leadership, "The config server primary cannot read its metadata: " + e.getMessage());
+                member.set()
+                        .group()
+                        .leadership()
+                        .ifPresent(leadership -> configCommands.failDuring(
+                                leadership, "The config server primary cannot read its metadata: " + e.getMessage()));
                 throw e;
             }
             config.set(Optional.of(leading));

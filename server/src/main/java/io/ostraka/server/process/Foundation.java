@@ -24,6 +24,7 @@ import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.command.support.WriteConcern;
@@ -34,6 +35,7 @@ import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.server.WireServer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,7 @@ final class Foundation implements AutoCloseable {
     private volatile Dispatcher dispatcher;
     private volatile WireServer server;
     private volatile ClusterClient client;
+    private volatile TaskScope tasks;
 
     /**
      * Binds the ports; nobody is served yet.
@@ -134,9 +137,9 @@ final class Foundation implements AutoCloseable {
                 AnalyzerCommands.LIST_STAGE);
     }
 
-    /** From now on runs something once a second, which must not wait, nor fail. */
-    void everySecond(Runnable work) {
-        server.everySecond(work);
+    /** The tasks that end when this process stops serving. Available after {@link #serve}. */
+    TaskScope tasks() {
+        return tasks;
     }
 
     /** From now on told of each session that has ended. */
@@ -235,14 +238,21 @@ final class Foundation implements AutoCloseable {
                 settings.ids(),
                 settings.limits().server(),
                 member.spill()));
-        server.everySecond(sessionEnds::expire);
-        server.everySecond(analyzer::flush);
-        server.everySecond(resources::tick);
+        operations.showTasks(member.taskRunner()::describe);
+        tasks = member.taskRunner().newScope();
+        tasks.task("sessions-and-metrics").every(Duration.ofSeconds(1), _ -> {
+            sessionEnds.expire();
+            resources.tick();
+        });
+        analyzer.start(tasks);
         ports.serve(server::serve);
     }
 
     /** Stops answering. */
     void stopServing() {
+        if (tasks != null) {
+            tasks.close();
+        }
         if (server != null) {
             server.close();
         } else {

@@ -14,6 +14,7 @@ import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
@@ -23,10 +24,10 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.set.DamagedMember;
-import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.write.FlowControl;
+import io.ostraka.replicaset.DamagedMember;
+import io.ostraka.replicaset.SetOpening;
+import io.ostraka.replication.FlowControl;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftLimits;
@@ -46,6 +47,7 @@ import io.ostraka.storage.directory.Stamp;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,7 +152,7 @@ public final class MemberProcess implements AutoCloseable {
                     member.views(),
                     member::truncate,
                     member.diskMonitor(),
-                    member.background(),
+                    member.taskRunner(),
                     process.clock()));
             search = searching;
             member.views().useSearch(search);
@@ -174,11 +176,7 @@ public final class MemberProcess implements AutoCloseable {
             foundation.serve(
                     table(analyzer, fence), fence, member, member.clock(), member.concerns(), member.rules(), analyzer);
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
-            cluster.binding().ifPresent(binding -> foundation.everySecond(binding::retryInBackground));
-            foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
-            foundation.everySecond(search::startIfNeeded);
-            foundation.everySecond(() -> member.failure()
-                    .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
+            startTasks(process);
         } catch (RuntimeException e) {
             client.completeExceptionally(e);
             foundation.close();
@@ -190,6 +188,16 @@ public final class MemberProcess implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    private void startTasks(ProcessSettings process) {
+        member.startMaintenance();
+        cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
+        foundation.tasks().task("housekeeping").onPlatformThread().every(Duration.ofSeconds(1), _ -> {
+            member.views().keySampler().tick(process.clock());
+            search.startIfNeeded();
+            member.failure().ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance);
+        });
     }
 
     private boolean canResync(RuntimeException error, Clock clock) {
@@ -207,7 +215,7 @@ public final class MemberProcess implements AutoCloseable {
                     .setCause(cause)
                     .log("Member {} is stopping after a fatal error: {}", address(), cause.toString());
             hooks.failed(cause);
-            Thread unused = Thread.ofPlatform().daemon().name("fail-stop").start(this::close);
+            Async.platformExecutor("fail-stop").execute(this::close);
             stopping = true; // Set last, so that the next check repeats steps that ran out of heap.
         }
     }
@@ -287,7 +295,7 @@ public final class MemberProcess implements AutoCloseable {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
         LongAdder elections = new LongAdder();
-        member.leaderTasks().add(_ -> {
+        member.primaryServices().add(_ -> {
             elections.increment();
             // Tools wait for this line of MongoDB's log.
             if (settings.waits) {

@@ -6,11 +6,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.MemberRequests;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
+import io.ostraka.core.task.Task;
+import io.ostraka.replicaset.MemberRequests;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,25 +45,21 @@ public final class SelfAssembly implements AutoCloseable {
     private final ReplicaSet set;
     private final Settings settings;
     private final LocalConnection local;
-    private final Operation lifetime;
-    private final Thread thread = Thread.ofVirtual().name("self-assembly").unstarted(this::run);
+    private final Task task;
 
     private SelfAssembly(MemberProcess process, Settings settings) {
         this.process = process;
         this.settings = settings;
         set = process.member().set();
         local = new LocalConnection(process.monitored().dispatcher(), Client.INTERNAL);
-        lifetime = Operation.ofProcess(
-                "selfAssembly",
-                "admin",
-                Deadline.never(process.member().settings().clock()));
+        task = process.member().taskRunner().newScope().task("self-assembly");
     }
 
     /** Starts the steps. Throws {@link StartRefused} if the settings contradict the member's data. */
     public static SelfAssembly start(MemberProcess process, Settings settings) {
         SelfAssembly assembly = new SelfAssembly(process, settings);
         settings.configServers().ifPresent(assembly::checkSameCluster);
-        assembly.thread.start();
+        assembly.task.once(_ -> assembly.run());
         return assembly;
     }
 
@@ -77,20 +73,17 @@ public final class SelfAssembly implements AutoCloseable {
     }
 
     private void run() {
-        try {
-            if (!settings.peers().isEmpty()) {
-                retry("initiate the replica set", this::initiate);
-            }
-            settings.rootPassword().ifPresent(password -> retry("create the user root", _ -> createRoot(password)));
-            settings.configServers()
-                    .map(servers -> new ReplicaSetClient(process.client(), servers))
-                    .ifPresent(config -> retry("register the shard", attempt -> register(config, attempt)));
-        } catch (CommandException stopped) {
-            LOG.debug("Self-assembly stopped", stopped);
+        if (!settings.peers().isEmpty()) {
+            retry("initiate the replica set", this::initiate);
         }
+        settings.rootPassword().ifPresent(password -> retry("create the user root", _ -> createRoot(password)));
+        settings.configServers()
+                .map(servers -> new ReplicaSetClient(process.client(), servers))
+                .ifPresent(config -> retry("register the shard", attempt -> register(config, attempt)));
     }
 
     private void retry(String action, Predicate<Operation> step) {
+        Operation lifetime = task.operation();
         String reported = "";
         while (true) {
             try {
@@ -111,10 +104,11 @@ public final class SelfAssembly implements AutoCloseable {
 
     private boolean initiate(Operation attempt) {
         List<String> peers = settings.peers();
-        Optional<SetConfig> config = set.config();
+        Optional<ReplicaSetConfig> config = set.config();
         if (config.isPresent()) {
-            List<String> hosts =
-                    config.get().members().stream().map(SetConfig.Member::host).toList();
+            List<String> hosts = config.get().members().stream()
+                    .map(ReplicaSetConfig.Member::host)
+                    .toList();
             if (!Set.copyOf(hosts).equals(Set.copyOf(peers))) {
                 LogEvent.log(
                         LOG.atWarn(),
@@ -129,11 +123,13 @@ public final class SelfAssembly implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> ErrorCode.NODE_NOT_FOUND.because("No address in --peers leads to this member"));
         if (self.equals(Collections.min(peers))) {
-            List<SetConfig.Member> members = IntStream.range(0, peers.size())
-                    .mapToObj(id -> new SetConfig.Member(id, peers.get(id), 1, true, false, new BsonDocument()))
+            List<ReplicaSetConfig.Member> members = IntStream.range(0, peers.size())
+                    .mapToObj(id -> new ReplicaSetConfig.Member(id, peers.get(id), 1, true, false, new BsonDocument()))
                     .toList();
             // This fails unless every peer reports that it is empty.
-            set.changes().initiate(Optional.of(new SetConfig(set.name(), 1, 0, members, new BsonDocument())), attempt);
+            set.changes()
+                    .initiate(
+                            Optional.of(new ReplicaSetConfig(set.name(), 1, 0, members, new BsonDocument())), attempt);
             return true;
         }
         return false;
@@ -200,11 +196,6 @@ public final class SelfAssembly implements AutoCloseable {
 
     @Override
     public void close() {
-        lifetime.kill(ErrorCode.INTERRUPTED_AT_SHUTDOWN.because("The server is shutting down"));
-        try {
-            var _ = thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.stop();
     }
 }

@@ -38,7 +38,7 @@ public final class CurrentOperations {
         this.clock = clock;
     }
 
-    /** Lists the operations, and optionally idle connections. */
+    /** Lists the operations, and optionally idle connections and the process's own tasks. */
     public List<RawDocument> documents(boolean idleConnections) {
         List<RawDocument> all = new ArrayList<>();
         Set<Long> busy = new HashSet<>();
@@ -46,7 +46,11 @@ public final class CurrentOperations {
             busy.add(operation.client().connectionId());
             all.add(active(operation));
         }
-        for (BsonDocument fields : operations.background()) {
+        List<BsonDocument> background = new ArrayList<>(operations.background());
+        if (idleConnections) {
+            background.addAll(operations.tasks());
+        }
+        for (BsonDocument fields : background) {
             BsonDocument row = new BsonDocument("type", new BsonString("op"))
                     .append("host", new BsonString(process.host()))
                     .append("active", BsonBoolean.TRUE)

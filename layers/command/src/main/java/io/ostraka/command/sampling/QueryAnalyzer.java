@@ -6,12 +6,13 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -44,7 +45,6 @@ public final class QueryAnalyzer implements CommandObserver {
     private final Clock clock;
     private final long id;
     private final Map<String, SampleWindow> windows = new ConcurrentHashMap<>();
-    private final AtomicBoolean flushing = new AtomicBoolean();
     private final LongAdder storedReads = new LongAdder();
     private final LongAdder storedWrites = new LongAdder();
     private volatile AnalyzerSettings lastSettings = AnalyzerSettings.NONE;
@@ -153,22 +153,19 @@ public final class QueryAnalyzer implements CommandObserver {
                         : new SampleWindow(entry, id + entry.startMillis()));
     }
 
-    /** Starts sending the pending samples, unless the last flush is still running. Does not block. */
-    public void flush() {
-        if (!windows.isEmpty() && flushing.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("query analyzer").start(() -> {
-                try {
-                    windows.forEach((namespace, window) -> {
-                        if (!window.settings().equals(lastSettings.collections().get(namespace))) {
-                            windows.remove(namespace, window);
-                        }
-                        send(window.drain(id));
-                    });
-                } finally {
-                    flushing.set(false);
-                }
-            });
-        }
+    /** Starts sending the pending samples once a second. */
+    public void start(TaskScope tasks) {
+        tasks.task("query-analyzer")
+                .interruptible()
+                .every(
+                        Duration.ofSeconds(1),
+                        _ -> windows.forEach((namespace, window) -> {
+                            if (!window.settings()
+                                    .equals(lastSettings.collections().get(namespace))) {
+                                windows.remove(namespace, window);
+                            }
+                            send(window.drain(id));
+                        }));
     }
 
     private void send(SampleBatch batch) {

@@ -10,9 +10,9 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryAdmission;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.RunPermits;
+import io.ostraka.core.time.Signal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -539,9 +539,9 @@ public final class Operation {
     }
 
     /** Waits for a condition that is checked after each signal. Returns false if {@code until} passes first. */
-    public boolean await(Bell bell, BooleanSupplier holds, Deadline until) {
+    public boolean await(Signal signal, BooleanSupplier holds, Deadline until) {
         while (true) {
-            CompletableFuture<Void> ring = bell.next();
+            CompletableFuture<Void> ring = signal.next();
             if (holds.getAsBoolean()) {
                 return true;
             }

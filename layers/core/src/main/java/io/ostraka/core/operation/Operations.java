@@ -16,6 +16,7 @@ public final class Operations {
     private final AtomicInteger ids = new AtomicInteger();
     private final Map<Long, Operation> running = new ConcurrentHashMap<>();
     private volatile Supplier<List<BsonDocument>> background = List::of;
+    private volatile Supplier<List<BsonDocument>> tasks = List::of;
 
     public long nextId() {
         return ids.incrementAndGet() & 0x7FFFFFFF;
@@ -37,6 +38,15 @@ public final class Operations {
 
     public List<BsonDocument> background() {
         return background.get();
+    }
+
+    /** Sets the source of the process's own tasks, which {@code $currentOp} lists together with idle connections. */
+    public void showTasks(Supplier<List<BsonDocument>> rows) {
+        tasks = rows;
+    }
+
+    public List<BsonDocument> tasks() {
+        return tasks.get();
     }
 
     /** All operations, in no order. */

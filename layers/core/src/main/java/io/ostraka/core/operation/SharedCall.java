@@ -2,6 +2,7 @@ package io.ostraka.core.operation;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.Map;
@@ -99,7 +100,7 @@ public final class SharedCall<K, V> {
 
     private void repeatInBackground(
             K key, CompletableFuture<Optional<V>> own, Clock clock, Function<Operation, V> call) {
-        Thread.ofVirtual().name("metadata refresh").start(() -> {
+        Async.start("metadata refresh", () -> {
             Optional<V> result = Optional.empty();
             try {
                 Deadline deadline = Deadline.in(clock, Timeouts.PLACEMENT.millis());

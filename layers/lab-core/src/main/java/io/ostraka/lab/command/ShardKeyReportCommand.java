@@ -9,6 +9,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.input.ColocatedCollections;
@@ -72,8 +73,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
             Scenario scenario = reader.scenario(data);
             // The system preempts a platform thread, whereas a virtual one would hold a carrier that requests need.
             var _ = report.completeAsync(
-                    () -> analyze(data, scenario, limited),
-                    Thread.ofPlatform().name("shard-key-report").daemon()::start);
+                    () -> analyze(data, scenario, limited), Async.platformExecutor("shard-key-report"));
         } catch (RuntimeException | Error e) {
             report.completeExceptionally(
                     e instanceof LabException

@@ -3,6 +3,7 @@ package io.ostraka.node.collection;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.write.PrimaryState;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ public final class Cleanup {
      */
     public static void run(Clock clock, PrimaryState primary, Consumer<Operation> step) {
         if (!attempt(clock, primary, step)) {
-            Thread.ofVirtual().name("ddl-cleanup").start(() -> {
+            Async.start("ddl-cleanup", () -> {
                 do {
                     clock.pause(RETRY_NANOS);
                 } while (!attempt(clock, primary, step));

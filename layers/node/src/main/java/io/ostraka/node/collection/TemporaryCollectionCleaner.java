@@ -21,16 +21,13 @@ public final class TemporaryCollectionCleaner {
 
     private final WriteUnits units;
     private final CollectionWriter collections;
-    private final Operation operation;
 
-    /** Creates the task; {@code operation} is killed at step-down. */
-    public TemporaryCollectionCleaner(WriteUnits units, CollectionWriter collections, Operation operation) {
+    public TemporaryCollectionCleaner(WriteUnits units, CollectionWriter collections) {
         this.units = units;
         this.collections = collections;
-        this.operation = operation;
     }
 
-    public void run() {
+    public void run(Operation operation) {
         try {
             PrimaryState primary = units.primary();
             for (CollectionEntry entry : units.catalog().all()) {

@@ -137,12 +137,7 @@ public final class NodeCommands {
                         }),
                 member.set()));
         all.addAll(new FsyncCommands(member.engine(), member.fsyncLock()).all());
-        all.addAll(new MaintenanceCommands(
-                        member.views(),
-                        member.engine(),
-                        member.writeUnits(),
-                        member.settings().clock())
-                .all());
+        all.addAll(new MaintenanceCommands(member.views(), member.compactor(), member.writeUnits()).all());
         new BackupCommands(
                         member.writeUnits(), member.views(), member.settings().guard(), member.set(), member.backups())
                 .all()
@@ -233,7 +228,7 @@ public final class NodeCommands {
                 new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
                 new CompactCommand(
                         reading,
-                        member.engine(),
+                        member.compactor(),
                         (series, operation) -> new SeriesSealer(
                                         member.writeUnits(), member.settings().guard(), series, operation)
                                 .runThoroughly(member.background()),

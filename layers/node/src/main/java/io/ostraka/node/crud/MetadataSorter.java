@@ -3,7 +3,6 @@ package io.ostraka.node.crud;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.format.DataFormat;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
@@ -129,11 +128,7 @@ public final class MetadataSorter {
     }
 
     private boolean isDone() {
-        try (View view = views.open()) {
-            return view.find(Catalog.SET_CONFIG)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(DONE)))
-                    .isPresent();
-        }
+        return Lookup.setDocument(views, DONE).isPresent();
     }
 
     private List<CollectionEntry> series() {

@@ -5,6 +5,8 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
@@ -14,19 +16,21 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Truncates the oplog on the primary, keeping entries that a migration or resharding still needs. Runs on one thread.
+ * Truncates the oplog on the primary, keeping entries that a migration or resharding still needs.
  */
 @NullMarked
-public final class OplogTruncator implements Runnable {
+public final class OplogTruncator implements Task.Step {
     /**
      * The oplog limits.
      *
@@ -73,7 +77,7 @@ public final class OplogTruncator implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OplogTruncator.class);
 
-    private static final long CHECK_INTERVAL_NANOS = 10_000_000_000L;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     /** Base images are deleted one by one, so a larger excess takes several checks. */
     private static final long MAX_IMAGE_BYTES = 1L << 30;
@@ -83,59 +87,47 @@ public final class OplogTruncator implements Runnable {
     private final Clock clock;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
-    private final Operation operation;
+
+    /** The number of written bytes at which the next check is due, and the event that reports it. Null before the first step. */
+    private @Nullable CompletableFuture<Void> written;
+
+    private long dueAtBytes;
 
     /**
      * Creates the task.
      *
      * @param limits read at each check
      * @param neededFrom the earliest cluster time still needed, or -1 for none
-     * @param operation killed to stop the task
      */
     public OplogTruncator(
-            WriteUnits units,
-            Views views,
-            Clock clock,
-            Supplier<Limits> limits,
-            LongSupplier neededFrom,
-            Operation operation) {
+            WriteUnits units, Views views, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom) {
         this.units = units;
         this.views = views;
         this.clock = clock;
         this.limits = limits;
         this.neededFrom = neededFrom;
-        this.operation = operation;
     }
 
     @Override
-    public void run() {
-        long next = limits.get().everyBytes();
-
+    public Trigger run(Operation operation) {
+        boolean first = written == null;
+        boolean grew = written != null && !written.cancel(false);
+        dueAtBytes += first || grew ? limits.get().everyBytes() : 0;
+        written = views.progress().oplogReaches(dueAtBytes);
         try {
-            while (true) {
-                CompletableFuture<Void> written = views.progress().oplogReaches(next);
-                // Also without writes: the limit may have shrunk, or the retention time passed.
-                if (operation.waitFor(written, CHECK_INTERVAL_NANOS)) {
-                    operation.await(written);
-                    next += limits.get().everyBytes();
-
-                } else if (written.cancel(false) && !isWellOverLimit()) {
-                    continue;
-                }
-                try {
-                    trim();
-                } catch (CommandException e) {
-                    operation.checkAlive();
-                    LogEvent.log(
-                            LOG.atWarn(),
-                            20_000_015,
-                            "Truncating the oplog failed and will be retried: {reason}",
-                            e.getMessage());
-                }
+            // Without writes, the limit may have shrunk, or the retention time may have passed.
+            if (grew || (!first && isWellOverLimit())) {
+                trim(operation);
             }
-        } catch (CommandException over) {
-            LOG.debug("the oplog is trimmed no more: {}", over.getMessage());
+        } catch (CommandException e) {
+            operation.checkAlive();
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_015,
+                    "Truncating the oplog failed and will be retried: {reason}",
+                    e.getMessage());
         }
+        return new Trigger(written, CHECK_INTERVAL);
     }
 
     private boolean isWellOverLimit() {
@@ -146,7 +138,7 @@ public final class OplogTruncator implements Runnable {
     }
 
     /** Proposes a truncation if the oplog exceeds its limits. */
-    public void trim() {
+    public void trim(Operation operation) {
         Limits bounds = limits.get();
         long needed = neededFrom.getAsLong();
         long now = clock.wallMillis();

@@ -1,7 +1,6 @@
 package io.ostraka.node.expiry;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -19,85 +18,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Deletes session records and transaction decisions that are too old for any retry. Runs on one thread of the primary.
+ * Deletes session records and transaction decisions that are too old for any retry.
  */
 @NullMarked
-public final class SessionExpiry implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionExpiry.class);
+public final class SessionExpiry {
+    public static final Duration INTERVAL = Duration.ofMinutes(5);
 
-    /**
-     * The retention of records.
-     *
-     * @param kept the minimum time after the last write
-     * @param pause the interval between checks
-     */
-    public record Limits(Duration kept, Duration pause) {
-        public static final Limits DEFAULT = new Limits(Duration.ofMinutes(30), Duration.ofMinutes(5));
-    }
+    /** The minimum time that a record is kept after its last write. */
+    private static final Duration RETENTION = Duration.ofMinutes(30);
 
     private final WriteUnits units;
     private final Views views;
     private final SessionWriter sessions;
     private final Clock clock;
-    private final Limits limits;
-    private final Operation operation;
 
-    /** Creates the task, which stops when {@code operation} is killed. */
-    public SessionExpiry(
-            WriteUnits units, Views views, SessionWriter sessions, Clock clock, Limits limits, Operation operation) {
+    public SessionExpiry(WriteUnits units, Views views, SessionWriter sessions, Clock clock) {
         this.units = units;
         this.views = views;
         this.sessions = sessions;
         this.clock = clock;
-        this.limits = limits;
-        this.operation = operation;
     }
 
-    @Override
-    public void run() {
-        while (true) {
-            try {
-                operation.sleep(Duration.ofNanos(limits.pause().toNanos()));
-            } catch (CommandException over) {
-                LOG.debug("session records are looked at no more: {}", over.getMessage());
-                return;
-            }
-            try {
-                var _ = expire();
-                int forgotten = forgetDecisions();
-                LOG.debug("{} decisions of transactions were forgotten", forgotten);
-            } catch (CommandException notNow) {
-                LOG.debug("session records are kept for now: {}", notNow.getMessage());
-            }
-        }
-    }
-
-    /** Deletes the decisions of prepared transactions that no remaining snapshot can precede. */
-    public int forgetDecisions() {
-        long before = clock.wallMillis() - limits.kept().toMillis();
+    public void run(Operation operation) {
+        long before = clock.wallMillis() - RETENTION.toMillis();
+        deleteRecords(before, operation);
+        // The decisions of prepared transactions can go once no remaining snapshot precedes them.
         OutcomeCleaner cleaner = new OutcomeCleaner(units);
-        int forgotten = 0;
-        while (true) {
-            int now = cleaner.deleteBatch(before, operation);
-            if (now == 0) {
-                return forgotten;
-            }
-            forgotten += now;
+        while (cleaner.deleteBatch(before, operation) > 0) {
+            operation.checkAlive();
         }
     }
 
-    /** Deletes expired records and returns their number. */
-    public int expire() {
-        long before = clock.wallMillis() - limits.kept().toMillis();
+    private void deleteRecords(long before, Operation operation) {
         List<RawDocument> old = new ArrayList<>();
         try (View view = views.open()) {
             Optional<CollectionEntry> collection = view.find(ReservedCollections.TRANSACTIONS);
             if (collection.isEmpty()) {
-                return 0;
+                return;
             }
             try (RecordCursor rows = view.stored(collection.get()).scan()) {
                 while (rows.next()) {
@@ -109,11 +68,9 @@ public final class SessionExpiry implements Runnable {
             }
         }
 
-        int forgotten = 0;
         for (int from = 0; from < old.size(); from += WriteLimits.BACKGROUND_DOCUMENTS) {
             int to = Math.min(old.size(), from + WriteLimits.BACKGROUND_DOCUMENTS);
-            forgotten += sessions.forget(old.subList(from, to), before, operation);
+            var _ = sessions.forget(old.subList(from, to), before, operation);
         }
-        return forgotten;
     }
 }

@@ -6,6 +6,8 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -37,11 +40,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes documents whose date in a TTL index is more than {@code expireAfterSeconds} old. Each shard deletes only the
- * documents that it owns. Indexes take bounded turns, between which migrations can commit. Runs on one thread of the
- * primary.
+ * documents that it owns. Indexes take bounded turns, between which migrations can commit. Runs as the task
+ * {@code ttl-monitor} of the primary.
  */
 @NullMarked
-public final class TtlMonitor implements Runnable {
+public final class TtlMonitor implements Task.Step {
     private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
 
     private static final int TURN_DOCUMENTS = 10_000;
@@ -66,12 +69,13 @@ public final class TtlMonitor implements Runnable {
     private final Editor editor;
     private final Supplier<RunContext> contexts;
     private final TtlSchedule schedule;
-    private final Operation operation;
 
     /** The unfinished passes over time series, by the ident of their rule. */
     private final Map<Integer, SeriesExpiry> seriesPasses = new HashMap<>();
 
-    /** Creates the task; {@code operation} is killed at step-down. */
+    /** Completed if the wait before this step was not a full interval: at the start, or because the interval has changed. */
+    private CompletableFuture<Void> waitCutShort = CompletableFuture.completedFuture(null);
+
     public TtlMonitor(
             WriteUnits units,
             Views views,
@@ -79,8 +83,7 @@ public final class TtlMonitor implements Runnable {
             BackgroundScheduler background,
             Editor editor,
             Supplier<RunContext> contexts,
-            TtlSchedule schedule,
-            Operation operation) {
+            TtlSchedule schedule) {
         this.units = units;
         this.views = views;
         this.guard = guard;
@@ -88,24 +91,16 @@ public final class TtlMonitor implements Runnable {
         this.editor = editor;
         this.contexts = contexts;
         this.schedule = schedule;
-        this.operation = operation;
     }
 
     @Override
-    public void run() {
-        while (true) {
-            try {
-                boolean rescheduled =
-                        operation.waitFor(schedule.change(), schedule.pause().toNanos());
-                if (!rescheduled && schedule.isOn()) {
-                    var _ = expire();
-                    schedule.countPass();
-                }
-            } catch (CommandException over) {
-                LOG.debug("documents expire no more here: {}", over.getMessage());
-                return;
-            }
+    public Trigger run(Operation operation) {
+        if (!waitCutShort.isDone() && schedule.isOn()) {
+            var _ = expire(operation);
+            schedule.countPass();
         }
+        waitCutShort = schedule.change();
+        return new Trigger(waitCutShort, schedule.pause());
     }
 
     /**
@@ -113,12 +108,12 @@ public final class TtlMonitor implements Runnable {
      *
      * @throws CommandException if the operation has ended
      */
-    public long expire() {
+    public long expire(Operation operation) {
         long deleted = 0;
         Set<Integer> pending = allRules();
         long listedNanos = background.clock().nanos();
         while (!pending.isEmpty() && schedule.isOn()) {
-            long round = round(pending);
+            long round = round(pending, operation);
             deleted += round;
             if (round == 0 && !pending.isEmpty()) {
                 operation.sleep(BLOCKED_DELAY);
@@ -144,7 +139,7 @@ public final class TtlMonitor implements Runnable {
     }
 
     /** Gives each pending rule one turn, removes those that have finished, and returns the number of deletions. */
-    public long round(Set<Integer> pending) {
+    public long round(Set<Integer> pending, Operation operation) {
         long deleted = 0;
         seriesPasses.keySet().retainAll(pending);
         for (int ident : List.copyOf(pending)) {
@@ -154,7 +149,7 @@ public final class TtlMonitor implements Runnable {
                 continue;
             }
             long began = background.clock().nanos();
-            Turn turn = rule.map(found -> takeTurn(ident, found)).orElse(Turn.NONE);
+            Turn turn = rule.map(found -> takeTurn(ident, found, operation)).orElse(Turn.NONE);
             deleted += turn.deleted();
             schedule.countDeleted(turn.deleted());
             if (!turn.leftBacklog()) {
@@ -168,7 +163,7 @@ public final class TtlMonitor implements Runnable {
         return deleted;
     }
 
-    private Turn takeTurn(int ident, TtlRule rule) {
+    private Turn takeTurn(int ident, TtlRule rule, Operation operation) {
         CollectionEntry collection = rule.collection();
         try {
             int limit = turnLimit(collection);
@@ -176,7 +171,7 @@ public final class TtlMonitor implements Runnable {
                     rule.expiredAt(background.clock().wallMillis()).limited(limit),
                     contexts.get().with(rule.collation()).allowingCollectionScans());
             if (!collection.globalIndexes().isEmpty()) {
-                return deleteWithGlobalIndexes(rule, expired, limit);
+                return deleteWithGlobalIndexes(rule, expired, limit, operation);
             }
             if (collection.isInSeriesOrder()) {
                 SeriesExpiry pass = seriesPasses.computeIfAbsent(
@@ -208,7 +203,7 @@ public final class TtlMonitor implements Runnable {
     }
 
     /** The config server deletes all that a filter matches, so the filter names the documents of this turn. */
-    private Turn deleteWithGlobalIndexes(TtlRule rule, Selection expired, int limit) {
+    private Turn deleteWithGlobalIndexes(TtlRule rule, Selection expired, int limit, Operation operation) {
         BsonArray ids = new BsonArray();
         long bytes = 0;
         try (View view = views.open()) {

@@ -6,6 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -99,7 +100,7 @@ final class KeyScan implements AutoCloseable {
         this.operation = operation;
         assigned = after.number();
         int threads = BulkLimits.threads(documents);
-        executor = threads > 1 ? Thread.ofVirtual().name("index scan")::start : Runnable::run;
+        executor = threads > 1 ? Async.executor("index scan") : Runnable::run;
         boolean ordered = IndexWriter.target(views.catalog(), namespace).order().isPresent();
         parallelism = ordered ? 1 : threads;
         if (ordered) {

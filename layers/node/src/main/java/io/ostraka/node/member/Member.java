@@ -1,7 +1,6 @@
 package io.ostraka.node.member;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
@@ -13,6 +12,8 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.TaskRunner;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.HistoryLimits;
@@ -23,8 +24,8 @@ import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.crud.Inserter;
+import io.ostraka.node.disk.Compactor;
 import io.ostraka.node.disk.DiskMaintenance;
-import io.ostraka.node.disk.FsyncLock;
 import io.ostraka.node.disk.Scrubber;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.local.FixedCollection;
@@ -34,11 +35,6 @@ import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.set.DamagedMember;
-import io.ostraka.node.set.LeaderTasks;
-import io.ostraka.node.set.RaftFolder;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.transaction.Transactions;
@@ -53,7 +49,11 @@ import io.ostraka.node.write.WriteAdmission;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.replication.Leadership;
+import io.ostraka.replicaset.DamagedMember;
+import io.ostraka.replicaset.MembershipTasks;
+import io.ostraka.replicaset.RaftFolder;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.SetOpening;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.Ballast;
@@ -64,10 +64,12 @@ import io.ostraka.storage.directory.SpillFolder;
 import io.ostraka.storage.directory.Stamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -90,7 +92,10 @@ public final class Member implements AutoCloseable {
     private final DiskMaintenance maintenance;
     private final FsyncLock fsyncLock;
     private final ReplicaSet set;
-    private final LeaderTasks tasks;
+    private final TaskRunner runner;
+    private final TaskScope tasks;
+    private final PrimaryServices primaryServices;
+    private final Compactor compactor;
     private final HybridClock clock;
     private final Views views;
     private final Profiles profiles;
@@ -111,12 +116,15 @@ public final class Member implements AutoCloseable {
     private final Object localLock = new Object();
     private final StoredConcerns concerns;
     private final StoredRules rules;
-    private final BackgroundScheduler background;
+
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
     private final ReentrantLock nooping = new ReentrantLock();
     private volatile Member local;
     private volatile boolean closed;
+
+    /** Whether {@link #startMaintenance} was called. Guarded by {@link #localLock}. */
+    private boolean maintaining;
 
     private Member(
             MemberSettings settings, DataFolder folder, Engine engine, AppliedMark mark, Optional<Member> owner) {
@@ -124,7 +132,9 @@ public final class Member implements AutoCloseable {
         this.folder = folder;
         this.engine = engine;
         this.mark = mark;
-        background = owner.map(Member::background).orElseGet(() -> new BackgroundScheduler(settings.clock()));
+        runner = owner.map(Member::taskRunner).orElseGet(() -> new TaskRunner(settings.clock()));
+        tasks = runner.newScope();
+        BackgroundScheduler background = runner.pacing();
         clock = new HybridClock(settings.clock());
         disk = owner.map(member -> member.disk).orElseGet(() -> diskAdmission(settings, engine));
         spilled = SpillFolder.open(folder.path(), disk.monitor());
@@ -140,18 +150,17 @@ public final class Member implements AutoCloseable {
         views = new Views(engine, machine);
 
         boolean fresh = machine.applied().index() == 0;
+        IntSupplier stampedFormat = () -> folder.stamp().format();
         set = ReplicaSet.open(new ReplicaSet.Parts(
                 settings.setName(),
                 folder.stamp().memberId(),
                 folder.path(),
                 settings.address(),
                 engine,
-                machine,
-                () -> folder.stamp().format(),
+                new ReplicatedData(machine, views, this::atomicWrite, clock, stampedFormat),
+                stampedFormat,
                 disk,
                 background,
-                views,
-                clock,
                 settings.clock(),
                 settings.ids(),
                 settings.replication(),
@@ -177,20 +186,22 @@ public final class Member implements AutoCloseable {
         transactionWriters = new TransactionWriters(transactions, views, checks, preparer, collections, sessions);
         inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
         editor = new Editor(units, views, checks, preparer, inserter, transactionWriters);
-        set.writeWith(atomicWrite);
+        set.resumeRecovery();
         if (fresh && set.group().isAlone()) {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
         stampFormat();
+        compactor = new Compactor(engine, machine, views, tasks, settings.clock());
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
-                views,
-                set,
+                compactor,
+                set::raft,
+                set::askForNoop,
                 disk.monitor(),
                 low -> HistoryLimits.of(
                         owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low),
-                settings.clock());
+                background);
         fsyncLock = new FsyncLock(
                 engine.files(),
                 set,
@@ -205,8 +216,8 @@ public final class Member implements AutoCloseable {
         rules = new StoredRules(this);
         views.show(new Oplog(() -> oplogBounds.get().bytes()));
         views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
-        tasks = new LeaderTasks(settings.setName(), set.group(), settings.clock());
-        new PrimaryTasks(this).register(() -> oplogNeededFrom.getAsLong());
+        primaryServices = new PrimaryServices(set.group(), runner);
+        primaryServices.add(term -> PrimaryTasks.start(this, () -> oplogNeededFrom.getAsLong(), term));
     }
 
     private static DiskAdmission diskAdmission(MemberSettings settings, Engine engine) {
@@ -228,14 +239,6 @@ public final class Member implements AutoCloseable {
     private List<RawDocument> shownConfig() {
         return set.config().map(config -> RawDocument.of(config.toBson())).stream()
                 .toList();
-    }
-
-    /** An operation of the server that ends with a leadership. */
-    public Operation during(Leadership leadership) {
-        Operation operation = internal("background", Deadline.never(settings.clock()));
-        leadership.whenOver(() -> operation.kill(
-                INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The primary stepped down during the operation")));
-        return operation;
     }
 
     /**
@@ -315,7 +318,7 @@ public final class Member implements AutoCloseable {
         return settings;
     }
 
-    /** The data format this member may write; see {@link io.ostraka.node.set.FormatVersion}. */
+    /** The data format this member may write; see {@link io.ostraka.replicaset.FormatVersion}. */
     public int formatVersion() {
         return set.format().current();
     }
@@ -335,8 +338,19 @@ public final class Member implements AutoCloseable {
     public Optional<Throwable> failure() {
         return engine.failure()
                 .or(set.group()::failure)
-                .or(tasks::failure)
                 .or(() -> Optional.ofNullable(local).flatMap(Member::failure));
+    }
+
+    /** Starts the tasks that run on every member. They read parameters, so the startup values must be set first. */
+    public void startMaintenance() {
+        tasks.task("disk-maintenance").onPlatformThread().every(Duration.ofSeconds(1), maintenance::run);
+        if (!settings.opening().equals(SetOpening.ALONE)) {
+            new MembershipTasks(set).start(tasks);
+        }
+        synchronized (localLock) {
+            maintaining = true;
+            Optional.ofNullable(local).ifPresent(Member::startMaintenance);
+        }
     }
 
     /** Releases expired and idle resources. Called once a second. */
@@ -352,7 +366,7 @@ public final class Member implements AutoCloseable {
             stampFormat();
         });
         var _ = disk.monitor().status(); // Releases the ballast of an idle member too.
-        maintenance.tick();
+
         Optional.ofNullable(local).ifPresent(Member::runMaintenance);
     }
 
@@ -361,8 +375,16 @@ public final class Member implements AutoCloseable {
         engine.files().unlessFrozen(() -> machine.truncate(log, position));
     }
 
+    public TaskRunner taskRunner() {
+        return runner;
+    }
+
     public BackgroundScheduler background() {
-        return background;
+        return runner.pacing();
+    }
+
+    public Compactor compactor() {
+        return compactor;
     }
 
     public DiskMaintenance maintenance() {
@@ -474,6 +496,9 @@ public final class Member implements AutoCloseable {
                         Optional.of(this));
                 views.shown().values().forEach(local.views::show); // listed there, and read here
                 scrubber().include(local.scrubber());
+                if (maintaining) {
+                    local.startMaintenance();
+                }
             }
             return local;
         }
@@ -490,9 +515,9 @@ public final class Member implements AutoCloseable {
         return set;
     }
 
-    /** What runs while it leads. */
-    public LeaderTasks leaderTasks() {
-        return tasks;
+    /** The services that run while this member is primary. */
+    public PrimaryServices primaryServices() {
+        return primaryServices;
     }
 
     public long uptimeSeconds() {
@@ -641,16 +666,16 @@ public final class Member implements AutoCloseable {
             }
         }
         settings.resources().pendingWrites().unregister(engine);
-        maintenance.stop();
+        tasks.end();
         engine.files().unfreeze();
         set.group().close();
         machine.progress().close();
-        tasks.close();
+        primaryServices.close();
         machine.close();
         try {
             engine.close();
         } finally {
-            maintenance.close();
+            tasks.close(); // Closing the engine has ended a running compaction.
             mark.close();
             spilled.close();
             folder.close();

@@ -3,7 +3,10 @@ package io.ostraka.node.series;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** Starts a pass over a changed time series once its writes pause, or after a minute. Passes take turns. Runs on the primary. */
 @NullMarked
-public final class SealScheduler implements Runnable {
+public final class SealScheduler implements Task.Step {
     private static final Logger LOG = LoggerFactory.getLogger(SealScheduler.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_DELAY = Duration.ofMinutes(1);
@@ -56,48 +59,39 @@ public final class SealScheduler implements Runnable {
     private final PlacementGuard guard;
     private final BackgroundScheduler background;
     private final BooleanSupplier enabled;
-    private final Operation operation;
+
     private final Map<Integer, State> states = new TreeMap<>();
 
-    /** Creates the task; {@code operation} is killed at step-down. */
     public SealScheduler(
             WriteUnits units,
             Views views,
             PlacementGuard guard,
             BackgroundScheduler background,
-            BooleanSupplier enabled,
-            Operation operation) {
+            BooleanSupplier enabled) {
         this.units = units;
         this.views = views;
         this.guard = guard;
         this.background = background;
         this.enabled = enabled;
-        this.operation = operation;
     }
 
     @Override
-    public void run() {
-        while (true) {
-            long seen = views.progress().catalogChanges();
-            if (views.catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
-                var _ = operation.await(views.progress().catalogChangeAfter(seen));
-                continue;
-            }
-            poll();
-            long end = background.clock().nanos() + POLL_INTERVAL.toNanos();
-            for (long left = POLL_INTERVAL.toNanos();
-                    left > 0;
-                    left = end - background.clock().nanos()) {
-                if (enabled.getAsBoolean() && states.values().stream().anyMatch(state -> state.pass != null)) {
-                    states.values().forEach(this::step);
-                } else {
-                    operation.sleep(Duration.ofNanos(left));
-                }
-            }
+    public Trigger run(Operation operation) {
+        long seen = views.progress().catalogChanges();
+        if (views.catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
+            return Trigger.on(views.progress().catalogChangeAfter(seen));
         }
+        poll(operation);
+        Deadline nextPoll = Deadline.in(background.clock(), POLL_INTERVAL.toMillis());
+        while (!nextPoll.hasPassed()
+                && enabled.getAsBoolean()
+                && states.values().stream().anyMatch(state -> state.pass != null)) {
+            states.values().forEach(state -> step(state, operation));
+        }
+        return Trigger.after(Duration.ofNanos(nextPoll.nanosLeft()));
     }
 
-    private void poll() {
+    private void poll(Operation operation) {
         long now = background.clock().nanos();
         try (View view = views.open()) {
             states.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
@@ -119,7 +113,7 @@ public final class SealScheduler implements Runnable {
         }
     }
 
-    private void step(State state) {
+    private void step(State state, Operation operation) {
         SeriesSealer pass = state.pass;
         if (pass == null) {
             return;

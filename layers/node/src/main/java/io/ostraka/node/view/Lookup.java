@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.heat.KeySampler;
@@ -13,7 +14,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonDocument;
 import org.bson.BsonType;
+import org.bson.BsonValue;
 
 /** Documents by a key that names one. */
 public final class Lookup {
@@ -119,5 +122,14 @@ public final class Lookup {
             }
         }
         return false;
+    }
+
+    /** Returns a document of {@code admin.system.replset}, in which a replica set keeps its own state. */
+    public static Optional<BsonDocument> setDocument(Views views, BsonValue id) {
+        try (View view = views.open()) {
+            return view.find(Catalog.SET_CONFIG)
+                    .flatMap(entry -> byId(view, entry, KeyString.of(id)))
+                    .map(found -> found.document().toBson());
+        }
     }
 }

@@ -2,8 +2,6 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.HashVersion;
-import io.ostraka.core.key.KeyString;
-import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.index.IndexDefinition;
 import org.bson.BsonDocument;
@@ -19,12 +17,9 @@ public final class StoredFormat {
     private StoredFormat() {}
 
     public static int read(Views views) {
-        try (View view = views.open()) {
-            return view.find(Catalog.SET_CONFIG)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(ID)))
-                    .map(found -> found.document().toBson().getInt32("version").getValue())
-                    .orElse(DataFormat.FIRST);
-        }
+        return Lookup.setDocument(views, ID)
+                .map(stored -> stored.getInt32("version").getValue())
+                .orElse(DataFormat.FIRST);
     }
 
     public static BsonDocument document(int version) {

@@ -45,7 +45,7 @@ final class Proposer {
             Operation operation) {
         Leadership leadership = locks.leadership();
         try {
-            admission.flow().acquire(FlowControl.tickets(changes), operation);
+            admission.flow().acquire(tickets(changes), operation);
             admission.gate().enter(leadership, operation);
         } catch (CommandException refused) {
             onOutcome.accept(false);
@@ -91,7 +91,7 @@ final class Proposer {
             for (Combined each : combined) {
                 proposals.add(encode(each.changes(), leadership));
                 appliedBytes += each.changes().patchedBytes();
-                var _ = admission.flow().request(FlowControl.tickets(each.changes()));
+                var _ = admission.flow().request(tickets(each.changes()));
             }
         } catch (CommandException refused) {
             return CompletableFuture.completedFuture(new ProposalOutcome.Refused(refused));
@@ -115,10 +115,14 @@ final class Proposer {
         return changes.encode(clockReading());
     }
 
+    private static long tickets(ChangeList changes) {
+        return Math.max(changes.documents(), changes.bytes() >> 10);
+    }
+
     private static long tickets(ChangeList changes, List<Combined> combined) {
-        long tickets = FlowControl.tickets(changes);
+        long tickets = tickets(changes);
         for (Combined each : combined) {
-            tickets += FlowControl.tickets(each.changes());
+            tickets += tickets(each.changes());
         }
         return tickets;
     }

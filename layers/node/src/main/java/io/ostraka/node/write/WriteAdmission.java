@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
+import io.ostraka.replication.FlowControl;
 import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.DiskState;
 import java.util.concurrent.atomic.AtomicLong;

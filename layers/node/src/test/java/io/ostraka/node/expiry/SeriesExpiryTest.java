@@ -48,8 +48,7 @@ class SeriesExpiryTest {
                 test.member().background(),
                 test.member().editor(),
                 () -> new RunContext(0, new BsonTimestamp(), () -> {}, new Random(0), NO_TABLE_SCAN),
-                new TtlSchedule(TtlSchedule.PAUSE),
-                test.operation());
+                new TtlSchedule(TtlSchedule.PAUSE));
     }
 
     @AfterEach
@@ -106,7 +105,7 @@ class SeriesExpiryTest {
         create(", expireAfterSeconds: 1");
         insert(1, 0, 2_100);
         seal();
-        assertThat(monitor.expire()).isEqualTo(2_100);
+        assertThat(monitor.expire(test.operation())).isEqualTo(2_100);
         try (View view = test.member().view();
                 BlockCursor cursor = new SeriesCursor(
                         view.store(), view.catalog().get(SERIES).ident())) {
@@ -126,7 +125,7 @@ class SeriesExpiryTest {
         insert(1, FUTURE, 20);
         seal();
         insert(1, 7, 1);
-        assertThat(monitor.expire()).isEqualTo(51);
+        assertThat(monitor.expire(test.operation())).isEqualTo(51);
         assertRemaining(70);
     }
 
@@ -142,7 +141,7 @@ class SeriesExpiryTest {
         insert(1, 0, 3);
         insert(1, FUTURE, 2);
 
-        assertThat(monitor.expire()).isEqualTo(3);
+        assertThat(monitor.expire(test.operation())).isEqualTo(3);
         assertRemaining(2);
     }
 
@@ -151,12 +150,12 @@ class SeriesExpiryTest {
         create(", expireAfterSeconds: 1");
         insert(1, 0, 13_000);
         Set<Integer> pending = monitor.allRules();
-        long first = monitor.round(pending);
+        long first = monitor.round(pending, test.operation());
         assertThat(pending).hasSize(1);
         insert(0, 0, 5);
-        assertThat(first + monitor.round(pending)).isEqualTo(13_000);
+        assertThat(first + monitor.round(pending, test.operation())).isEqualTo(13_000);
         assertThat(pending).isEmpty();
-        assertThat(monitor.expire()).isEqualTo(5);
+        assertThat(monitor.expire(test.operation())).isEqualTo(5);
         assertRemaining(0);
     }
 }

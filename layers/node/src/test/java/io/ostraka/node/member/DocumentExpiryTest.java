@@ -28,7 +28,7 @@ class DocumentExpiryTest {
     }
 
     private static long expire(TestMember test) {
-        return monitor(test).expire();
+        return monitor(test).expire(test.operation());
     }
 
     private static TtlMonitor monitor(TestMember test) {
@@ -39,8 +39,7 @@ class DocumentExpiryTest {
                 test.member().background(),
                 test.member().editor(),
                 () -> test.member().context(() -> {}),
-                new TtlSchedule(TtlSchedule.PAUSE),
-                test.operation());
+                new TtlSchedule(TtlSchedule.PAUSE));
     }
 
     private static long count(TestMember test) {
@@ -94,9 +93,9 @@ class DocumentExpiryTest {
             TtlMonitor monitor = monitor(test);
             var pending = monitor.allRules();
 
-            assertThat(monitor.round(pending)).isEqualTo(10_001);
+            assertThat(monitor.round(pending, test.operation())).isEqualTo(10_001);
             assertThat(pending).hasSize(1);
-            assertThat(monitor.expire()).isEqualTo(10_005);
+            assertThat(monitor.expire(test.operation())).isEqualTo(10_005);
             assertThat(count(test)).isZero();
         }
     }

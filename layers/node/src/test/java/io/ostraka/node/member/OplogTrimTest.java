@@ -1,12 +1,10 @@
 package io.ostraka.node.member;
 
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
@@ -40,16 +38,15 @@ class OplogTrimTest {
         try (TestMember test = new TestMember(folder.resolve("data"))) {
             write(test, 0, 10);
             long followed = test.member().views().time();
-            Operation operation = test.member().internal("trim", Deadline.never(Clock.SYSTEM));
+            Task task = test.member().taskRunner().newScope().task("truncation");
             AtomicLong retention = new AtomicLong(3_600_000);
             OplogTruncator trim = new OplogTruncator(
                     test.member().writeUnits(),
                     test.member().views(),
                     test.member().settings().clock(),
                     () -> new OplogTruncator.Limits(2_000_000, 500_000, retention.get()),
-                    () -> followed,
-                    operation);
-            Thread thread = Thread.ofPlatform().start(trim);
+                    () -> followed);
+            task.start(Trigger.NOW, trim);
             long before = oldest(test);
             write(test, 10, 60);
             assertThat(oldest(test)).isEqualTo(before);
@@ -61,8 +58,7 @@ class OplogTrimTest {
             }
             write(test, next, next + 30);
             assertThat(oldest(test)).isGreaterThan(before).isLessThanOrEqualTo(followed);
-            operation.kill(INTERRUPTED.because("the test is over"));
-            thread.join();
+            task.stop();
         }
     }
 }

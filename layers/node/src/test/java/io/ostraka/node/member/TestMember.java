@@ -8,7 +8,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.set.SetOpening;
+import io.ostraka.replicaset.SetOpening;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;

@@ -11,7 +11,6 @@ import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.gather.ClusterServices;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -35,7 +34,7 @@ public final class ClusterConcerns implements DefaultConcerns {
             Optional<RawDocument> read, Optional<RawDocument> write, long atNanos, BsonTimestamp updated) {}
 
     private final ClusterServices services;
-    private final AtomicBoolean asking = new AtomicBoolean();
+
     private volatile Known known;
     private volatile boolean readyForWrites;
 
@@ -90,16 +89,10 @@ public final class ClusterConcerns implements DefaultConcerns {
         return known;
     }
 
-    /** Starts a reload if one is due. Called every second, so that an idle router also follows changes. */
+    /** Reloads the defaults if that is due. Called every second, so that an idle router also follows changes. */
     public void refreshIfExpired() {
-        if (known != null && isExpired(known) && asking.compareAndSet(false, true)) {
-            services.threads().aside("asking for the default concerns", () -> {
-                try {
-                    ask();
-                } finally {
-                    asking.set(false);
-                }
-            });
+        if (known != null && isExpired(known)) {
+            ask();
         }
     }
 

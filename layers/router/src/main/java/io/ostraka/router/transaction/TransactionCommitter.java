@@ -13,6 +13,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
@@ -48,7 +49,7 @@ public final class TransactionCommitter {
 
     /** Sends heartbeats to the first participant, which is idle while a large document travels from it. */
     void keepAlive(RoutedTransaction transaction, CompletableFuture<?> closed) {
-        Thread.ofVirtual().name("transaction-heartbeat").start(() -> {
+        Async.start("transaction-heartbeat", () -> {
             Operation waiting = Operation.ofProcess(KeepAliveRequest.NAME, "admin", Deadline.never(clock));
             while (!waiting.waitFor(closed, HEARTBEAT_INTERVAL_NANOS) && transaction.state() == State.OPEN) {
                 transaction.participants().stream()

@@ -3,6 +3,7 @@ package io.ostraka.security.login;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.user.Account;
 import io.ostraka.security.user.AuthParameters;
@@ -128,7 +129,7 @@ public final class AccountCache {
             } catch (CommandException error) {
                 // Open connections keep working while the config servers are unreachable.
                 version.compareAndSet(known, known.expiring(Deadline.in(clock, RETRY_MILLIS)));
-                Thread.ofVirtual().name("user refresh").start(this::loadInBackground);
+                Async.start("user refresh", this::loadInBackground);
             }
         }
 

@@ -8,7 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.Signal;
 import io.ostraka.sharding.lock.LockRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class Reshardings {
     }
 
     private final ClusterCatalog catalog;
-    private final Bell requests = new Bell();
+    private final Signal requests = new Signal();
 
     public Reshardings(ClusterCatalog catalog) {
         this.catalog = catalog;
@@ -163,7 +163,7 @@ public final class Reshardings {
             catalog.store().commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored)));
             return null;
         });
-        requests.ring();
+        requests.signalAll();
     }
 
     /** Returns the pending request. A resharding that is no longer in the catalog must abort. */

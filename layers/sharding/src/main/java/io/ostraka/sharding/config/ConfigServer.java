@@ -1,16 +1,14 @@
 package io.ostraka.sharding.config;
 
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -22,7 +20,6 @@ import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.balancer.AutoMerger;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.config.balancer.BalancerCommands;
@@ -67,26 +64,17 @@ import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.DatabaseSteps;
-import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
 import org.bson.types.ObjectId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader of the config servers, put together: the catalog, running changes and moves, the balancer, and the
@@ -111,12 +99,7 @@ public final class ConfigServer implements AutoCloseable {
             Balancer.Limits balancer,
             Supplier<GlobalIndexWorker> indexWorkers) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigServer.class);
-    private static final long LOOKS_NANOS = 2_000_000_000;
-    private static final long TELLS_MILLIS = 10_000;
-
-    private final Operation untilClosed;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final TaskScope term;
     private final Parts parts;
     private final ConfigServices services;
     private final PendingSteps shards;
@@ -126,16 +109,17 @@ public final class ConfigServer implements AutoCloseable {
     private final LoadInputs loads;
     private final Balancer balancer;
     private final AutoMerger merger;
-    private final SplitSettingsPublisher splitSettings;
+
     private final TransitionCounters transitions = new TransitionCounters();
     private final IndexConsistencyChecker indexLooks;
     private final TemporaryCollectionLeases leases;
     private final GlobalIndexService globalIndexes;
     private volatile ObjectId clusterId;
 
-    private ConfigServer(Parts parts) {
+    private ConfigServer(Parts parts, TaskScope term) {
         this.parts = parts;
-        untilClosed = Operation.ofProcess("config server", "admin", Deadline.never(parts.clock()));
+        this.term = term;
+        Operation untilClosed = term.operation();
         Changelog changelog = new Changelog(parts.address(), parts.clock(), parts.ids());
         ClusterCatalog catalog = new ClusterCatalog(parts.store(), changelog, parts.clock(), parts.ids());
         shards = new PendingSteps(
@@ -190,14 +174,14 @@ public final class ConfigServer implements AutoCloseable {
         collectionDdl =
                 new CollectionDdlCommands(catalog, parts.store(), changes, lookup, drops, rename, driver, untilClosed);
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
-        splitSettings = new SplitSettingsPublisher(services);
+
         merger = new AutoMerger(services, zones, parts.balancer());
-        indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
+        indexLooks = new IndexConsistencyChecker(services);
         globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed, this::execute);
-        leases = new TemporaryCollectionLeases(services, untilClosed);
+        leases = new TemporaryCollectionLeases(services);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
-        balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer());
+        balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer(), term);
     }
 
     /** Binds late, because these steps run coordinators themselves. */
@@ -211,7 +195,7 @@ public final class ConfigServer implements AutoCloseable {
                             services.tracker(),
                             moves,
                             shards,
-                            untilClosed.task("movePrimary", Deadline.never(parts.clock())))
+                            term.operation().task("movePrimary", Deadline.never(parts.clock())))
                     .movePrimary(database, from, to, onlyFromThere);
         }
 
@@ -221,12 +205,13 @@ public final class ConfigServer implements AutoCloseable {
         }
     }
 
-    private void execute(Runnable task) {
-        try {
-            threads.execute(task);
-        } catch (RejectedExecutionException closed) {
-            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The config server primary stepped down");
-        }
+    private void execute(Runnable job) {
+        task("config-job").execute(job);
+    }
+
+    /** These tasks need not be awaited, because the store rejects their writes after the term. */
+    private Task task(String name) {
+        return term.task(name).interruptible();
     }
 
     /** Throws unless the stored catalog is as recent as the shards. */
@@ -246,8 +231,9 @@ public final class ConfigServer implements AutoCloseable {
     }
 
     /** Takes over: goes on with what another leader left, and starts the balancer. */
-    public static ConfigServer start(Parts parts) {
-        ConfigServer server = new ConfigServer(parts);
+    public static ConfigServer start(Parts parts, TaskScope term) {
+        ConfigServer server = new ConfigServer(parts, term);
+        SplitSettingsPublisher splitSettings = new SplitSettingsPublisher(server.services);
         server.clusterId = clusterId(parts);
         // A failed start is retried, so it must not leave threads behind: all reads come before the first one starts.
         List<MovePlan> migrations = server.services.plans().restoreLocks();
@@ -255,12 +241,15 @@ public final class ConfigServer implements AutoCloseable {
         server.services.driver().resume();
         server.services.moves().resume(migrations);
         server.balancer.start();
-        server.merger.start();
-        server.splitSettings.start();
-        server.leases.start();
-        server.globalIndexes.start();
-        server.indexLooks.start();
-        server.threads.execute(server::tellShards);
+        server.task("auto-merger").every(parts.balancer().merges(), server.merger::round);
+        server.task("split-settings").every(SplitSettingsPublisher.INTERVAL, splitSettings::round);
+        server.task("temporary-collection-leases").every(TemporaryCollectionLeases.INTERVAL, server.leases::expire);
+        server.task("index-consistency").every(parts.balancer().indexLooks(), server.indexLooks::round);
+        server.globalIndexes.start(server.task("global-indexes"));
+        server.task("config-addresses")
+                .start(
+                        Trigger.NOW,
+                        new ConfigAddressPublisher(server.services, server.clusterId, parts.connectionString()));
         return server;
     }
 
@@ -286,65 +275,6 @@ public final class ConfigServer implements AutoCloseable {
         return clusterId;
     }
 
-    /** Tells every shard where the config servers are, whenever that has changed. */
-    private void tellShards() {
-        String told = "";
-        try {
-            while (true) {
-                String now = parts.connectionString().get();
-                if (!now.equals(told) && tell()) {
-                    told = now;
-                }
-                untilClosed.sleep(Duration.ofNanos(LOOKS_NANOS));
-            }
-        } catch (CommandException over) {
-            LOG.debug("the next primary tells the shards: {}", over.getMessage());
-        }
-    }
-
-    private void readdressConfigShard() {
-        List<String> hosts = ReplicaSetClient.hostsOf(parts.connectionString().get());
-        Void unused = services.withShardsLocked(untilClosed, () -> {
-            services.catalog().shards().stream()
-                    .filter(shard ->
-                            shard.id().equals(ShardId.CONFIG) && !shard.hosts().equals(hosts))
-                    .forEach(shard -> parts.store()
-                            .commit(List.of(new CatalogStore.Change.Put(
-                                    ClusterCatalog.SHARDS, shard.at(hosts).document()))));
-            return null;
-        });
-    }
-
-    private boolean tell() {
-        boolean all = true;
-        for (ShardRow shard : services.catalog().shards()) {
-            if (shard.id().equals(ShardId.CONFIG)) {
-                readdressConfigShard();
-            }
-            BsonDocument join = new JoinRequest(
-                            shard.id(),
-                            Optional.empty(),
-                            clusterId,
-                            parts.connectionString().get())
-                    .toBson();
-
-            try {
-                BsonDocument unused =
-                        services.shards().call(shard.id(), join, Deadline.in(parts.clock(), TELLS_MILLIS));
-            } catch (CommandException notNow) {
-                untilClosed.checkAlive();
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_044,
-                        "Cannot send the config server addresses to shard {shard}: {reason}",
-                        shard.id(),
-                        notNow.getMessage());
-                all = false;
-            }
-        }
-        return all;
-    }
-
     /** What runs here for the cluster, for {@code $currentOp}. */
     public List<BsonDocument> running() {
         return new RunningDdlOperations(parts.store(), services.locks(), services.driver(), shards, parts.clock())
@@ -366,8 +296,8 @@ public final class ConfigServer implements AutoCloseable {
     }
 
     /** One that never starts, for the names and the grammar of its commands. */
-    public static ConfigServer unstarted(Parts parts) {
-        return new ConfigServer(parts);
+    public static ConfigServer unstarted(Parts parts, TaskScope ended) {
+        return new ConfigServer(parts, ended);
     }
 
     /** The commands of a config server, for its command table. */
@@ -434,15 +364,9 @@ public final class ConfigServer implements AutoCloseable {
     @Override
     public void close() {
         services.driver().close();
-        untilClosed.kill(INTERRUPTED_AT_SHUTDOWN.because("The config server primary stepped down"));
         balancer.close();
         services.moves().close();
-
-        merger.close();
-        splitSettings.close();
-        leases.close();
-        indexLooks.close();
-        threads.shutdownNow();
+        term.close();
         globalIndexes.close();
     }
 }

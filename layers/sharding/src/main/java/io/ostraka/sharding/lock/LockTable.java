@@ -5,8 +5,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Signal;
 import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class LockTable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Clock clock;
-    private final Bell changed = new Bell();
+    private final Signal changed = new Signal();
     private final List<Ticket> holders = new ArrayList<>();
     private final List<Ticket> waiters = new ArrayList<>();
     private long lastScanNanos;
@@ -75,7 +75,7 @@ public final class LockTable {
         /** Makes conflicting requests fail with the given error, unless they abort the holder. */
         public void rejectWith(Function<LockRequest, CommandException> error) {
             rejection = error;
-            changed.ring();
+            changed.signalAll();
         }
 
         /** Records that the holder cannot continue under this primary. Every conflicting request then fails with LockTimeout. */
@@ -106,7 +106,7 @@ public final class LockTable {
                 waiters.remove(this);
                 grantWaiters();
             }
-            changed.ring();
+            changed.signalAll();
         }
     }
 
@@ -163,7 +163,7 @@ public final class LockTable {
     /** Fails all present and future waits at a step-down. Holders that the next primary resumes never release their locks here. */
     public void close() {
         closed = true;
-        changed.ring();
+        changed.signalAll();
     }
 
     /** Whether an operation holds a conflicting lock. */

@@ -3,10 +3,10 @@ package io.ostraka.sharding.mover;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.sharding.loop.Pause;
+import io.ostraka.core.task.Async;
+import io.ostraka.core.task.Task;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
@@ -18,13 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The recipient's side of a migration or resharding: copies one donor's session records, clones its documents, then applies its
- * oplog until stopped. Subclasses supply the requests and the writes. The copy runs on a thread of its own.
+ * oplog until stopped. Subclasses supply the requests and the writes. The copy runs as a task of the term.
  */
 @NullMarked
 public abstract class CopyStream {
@@ -37,8 +36,7 @@ public abstract class CopyStream {
     /** Killed to stop the stream, which also ends a request that the donor is holding. */
     private final Operation fetching;
 
-    private final Pause pause;
-    private volatile @Nullable Thread thread;
+    private final Task task;
     private Optional<BsonBinary> sessionsAfter = Optional.empty();
     private boolean sessionsCopied;
     private int failures;
@@ -49,11 +47,11 @@ public abstract class CopyStream {
      * @param newUuid the copy's UUID, if it differs from the collection's
      * @param maxFailures the consecutive transient errors that end the stream; its owner then starts another
      */
-    protected CopyStream(MoverParts parts, Optional<UUID> newUuid, int maxFailures) {
+    protected CopyStream(MoverParts parts, String name, Optional<UUID> newUuid, int maxFailures) {
         this.parts = parts;
         this.maxFailures = maxFailures;
-        fetching = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
-        pause = new Pause(parts.clock());
+        task = parts.term().task(name);
+        fetching = task.operation();
         sessions = new SessionIntake(parts, newUuid, request -> call(request, fetching));
     }
 
@@ -80,32 +78,26 @@ public abstract class CopyStream {
     /** Reports an error that retrying cannot fix. The stream then ends. */
     protected abstract void failed(CommandException error);
 
-    public final void start(String name) {
-        thread = Thread.ofVirtual().name(name).start(this::run);
+    public final void start() {
+        task.execute(this::run);
     }
 
     public final boolean isRunning() {
-        Thread started = thread;
-        return started != null && started.isAlive() && !pause.isClosed();
+        return task.isRunning();
     }
 
     /** Stops the stream and waits until it writes no more. */
     public final void stop() {
-        pause.close();
-        fetching.kill(ErrorCode.INTERRUPTED.because("The copy has already ended on this shard"));
-        Thread started = thread;
-        if (started != null) {
-            try {
-                started.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+
+        task.stop();
     }
 
     private void run() {
-        while (!pause.isClosed() && failures < maxFailures) {
+        while (isRunning() && failures < maxFailures) {
             try {
+                if (failures > 0) {
+                    fetching.sleep(RETRY_DELAY);
+                }
                 if (!sessionsCopied) {
                     copySessions();
                 } else if (!position().cloned()) {
@@ -115,7 +107,7 @@ public abstract class CopyStream {
                 }
                 failures = 0;
             } catch (CommandException e) {
-                if (pause.isClosed()) {
+                if (!isRunning()) {
                     return;
                 }
                 if (!isRetryable(e)) {
@@ -129,7 +121,7 @@ public abstract class CopyStream {
                 }
                 failures++;
                 LOG.debug("A batch failed and will be retried: {}", e.getMessage());
-                var _ = pause.await(RETRY_DELAY);
+
             } catch (StorageFailure e) {
                 failed(unreadable(e));
                 return;
@@ -165,14 +157,12 @@ public abstract class CopyStream {
         CopyPosition position = position();
         CompletableFuture<CloneBatch> prefetched = null;
         try {
-            while (!position.cloned() && !pause.isClosed()) {
+            while (!position.cloned() && isRunning()) {
                 CloneBatch batch = prefetched == null ? fetch(position) : fetching.await(prefetched);
                 long began = parts.clock().nanos();
                 CopyPosition next = position.advance(batch);
                 boolean busy = batch.busy() || parts.background().isYielding();
-                prefetched = busy || batch.done()
-                        ? null
-                        : CompletableFuture.supplyAsync(() -> fetch(next), Thread::startVirtualThread);
+                prefetched = busy || batch.done() ? null : Async.supply("clone-prefetch", () -> fetch(next));
                 CopyPosition committed = position();
                 applyCloned(batch, next, prefetched != null);
                 position = next;

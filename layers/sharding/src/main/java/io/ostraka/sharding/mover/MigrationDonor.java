@@ -360,7 +360,7 @@ final class MigrationDonor {
         if (check.needsScan(entry, key)) {
             check.scan(entry, key, () -> {
                 awaitPull(() -> true, 0);
-                parts.duty().get().checkAlive();
+                parts.term().operation().checkAlive();
                 var _ = planned(collection());
             });
         }

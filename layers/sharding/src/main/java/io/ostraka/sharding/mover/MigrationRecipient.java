@@ -89,7 +89,7 @@ final class MigrationRecipient extends CopyStream {
     private volatile long drainedNanos = -1;
 
     MigrationRecipient(MoverParts parts, Request request) {
-        super(parts, Optional.empty(), MAX_FAILURES);
+        super(parts, "receive " + request.plan.id(), Optional.empty(), MAX_FAILURES);
         this.parts = parts;
         this.request = request;
         buffer = new CloneBuffer(
@@ -231,10 +231,6 @@ final class MigrationRecipient extends CopyStream {
                 }
             }
         }
-    }
-
-    void start() {
-        start("receive " + request.plan.id());
     }
 
     @Override

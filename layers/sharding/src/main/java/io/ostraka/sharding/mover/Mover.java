@@ -12,6 +12,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.Async;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -32,6 +33,7 @@ import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,16 +73,16 @@ public final class Mover implements AutoCloseable {
     /** Outgoing migrations take turns, because a multi-document write can start only while no range is blocked. */
     private final ReentrantLock criticalSection = new ReentrantLock(true);
 
-    private final AbandonedReceipts abandoned;
-
     public Mover(MoverParts parts) {
         this.parts = parts;
-        abandoned = new AbandonedReceipts(parts, this::isReceiving, this::endReceipt);
     }
 
-    /** Begins what is done without being asked, on the primary. */
+    /** Starts the background work of a primary. */
     public void start() {
-        abandoned.start();
+        IncomingMigrationCleaner cleaner = new IncomingMigrationCleaner(parts, this::isReceiving, this::endReceipt);
+        parts.term()
+                .task("incoming-migration-cleaner")
+                .every(Duration.ofMillis(parts.limits().silenceMillis()), _ -> cleaner.check());
     }
 
     /** Returns how many migrations this shard can take part in now, up to the configured number. */
@@ -140,7 +142,7 @@ public final class Mover implements AutoCloseable {
 
     private CompletableFuture<MigrationDonor.Outcome> start(MoveRangeRequest request) {
         CompletableFuture<MigrationDonor.Outcome> outcome = new CompletableFuture<>();
-        Thread ignored = Thread.ofVirtual().name("move " + request.plan().id()).start(() -> {
+        Async.start("move " + request.plan().id(), () -> {
             try {
                 outcome.complete(run(donation(request)));
             } catch (RuntimeException e) {
@@ -383,7 +385,7 @@ public final class Mover implements AutoCloseable {
 
     @Override
     public void close() {
-        abandoned.close();
+
         donations.values().forEach(MigrationDonor::close);
         receipts.values().forEach(MigrationRecipient::stop);
     }

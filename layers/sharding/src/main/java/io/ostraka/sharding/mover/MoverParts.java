@@ -6,6 +6,7 @@ import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -29,8 +30,7 @@ import org.bson.BsonDocument;
 /**
  * What both sides of a move work with.
  *
- * @param duty what jobs are part of: killed when this member leads no more, so that none goes on in a later leadership, which has
- *     jobs of its own
+ * @param term ends at step-down, so that no job continues into a later term, which has jobs of its own
  */
 public record MoverParts(
         Views views,
@@ -51,7 +51,7 @@ public record MoverParts(
         RangeDeleter deleter,
         Clock clock,
         MoveLimits limits,
-        Supplier<Operation> duty,
+        TaskScope term,
         ShardCounters counters) {
 
     /**
@@ -60,7 +60,7 @@ public record MoverParts(
      * @throws io.ostraka.core.error.CommandException 10107 NotWritablePrimary if this member does not lead; so do the others
      */
     public Operation operation(String name) {
-        Operation operation = duty.get().task(name, Deadline.in(clock, limits.callMillis()));
+        Operation operation = term.operation().task(name, Deadline.in(clock, limits.callMillis()));
         operation.checkAlive();
         return operation;
     }
@@ -85,7 +85,7 @@ public record MoverParts(
 
     /** Requests a batch, and waits for it while the job runs and the host replies to heartbeats. */
     public RawDocument call(String host, BsonDocument command, Operation job) {
-        duty.get().checkAlive();
+        term.operation().checkAlive();
         Operation part = job.task(command.getFirstKey(), job.deadline());
         return client.run(host, "admin", RawDocument.of(command), part);
     }

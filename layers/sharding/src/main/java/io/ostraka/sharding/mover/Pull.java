@@ -1,8 +1,8 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Signal;
 import io.ostraka.node.change.DocumentSum;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /** What a donor knows of its recipient from what it asked for last. Safe for many threads. */
 final class Pull {
     private final ReentrantLock lock = new ReentrantLock();
-    private final Bell change = new Bell();
+    private final Signal change = new Signal();
     private boolean caughtUp;
     private long heardNanos;
     private long blockedAt = -1;
@@ -33,7 +33,7 @@ final class Pull {
         } finally {
             lock.unlock();
         }
-        change.ring();
+        change.signalAll();
         told.complete(null);
     }
 
@@ -48,7 +48,7 @@ final class Pull {
         } finally {
             lock.unlock();
         }
-        change.ring();
+        change.signalAll();
     }
 
     /** The recipient was heard. */

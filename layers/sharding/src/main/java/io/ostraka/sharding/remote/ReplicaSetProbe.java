@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Async;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,8 +48,7 @@ public record ReplicaSetProbe(Hello hello) {
     private Stream<BsonDocument> replies(String name, List<String> hosts, Operation operation) {
         Deadline deadline = operation.deadline().atMost(TIMEOUT_MILLIS);
         List<CompletableFuture<BsonDocument>> pending = hosts.stream()
-                .map(host ->
-                        CompletableFuture.supplyAsync(() -> hello.send(host, deadline), Thread::startVirtualThread))
+                .map(host -> Async.supply("hello", () -> hello.send(host, deadline)))
                 .toList();
         return pending.stream()
                 .map(reply -> await(reply, operation))

@@ -174,7 +174,7 @@ final class CopyVerifier implements AutoCloseable {
     }
 
     private void checkOpen() {
-        parts.duty().get().checkAlive();
+        parts.term().operation().checkAlive();
         if (closed) {
             throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                     "The verification of '%s' was stopped", plan.namespace());

@@ -3,8 +3,8 @@ package io.ostraka.sharding.reshard;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Signal;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
@@ -32,7 +32,7 @@ final class DonorOperation {
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
     private final CloneLimit cloneLimit = new CloneLimit();
     private long releasedUpTo;
-    private final Bell bell = new Bell();
+    private final Signal signal = new Signal();
     private volatile long blockedAt = -1;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
 
@@ -83,8 +83,8 @@ final class DonorOperation {
         return lags.computeIfAbsent(recipient, _ -> new CatchUpLag());
     }
 
-    Bell bell() {
-        return bell;
+    Signal signal() {
+        return signal;
     }
 
     /** Returns the time of the last write before the critical section, or -1 outside it. */
@@ -103,7 +103,7 @@ final class DonorOperation {
 
     void blockAt(long time) {
         blockedAt = time;
-        bell.ring();
+        signal.signalAll();
     }
 
     /** Records a recipient's durable oplog position. Returns the earliest one of all recipients, if that has advanced. */

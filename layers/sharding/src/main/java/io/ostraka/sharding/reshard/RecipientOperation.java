@@ -9,7 +9,8 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.time.Signal;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.View;
@@ -47,8 +48,8 @@ final class RecipientOperation implements ReshardStream.Owner {
     private final MoverParts parts;
     private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
-    private final Thread scanner;
-    private final Bell bell = new Bell();
+    private final Task scanner;
+    private final Signal signal = new Signal();
     private final ReentrantLock suspectsLock = new ReentrantLock();
 
     private final Set<BsonValue> suspects = new LinkedHashSet<>();
@@ -63,9 +64,7 @@ final class RecipientOperation implements ReshardStream.Owner {
         this.parts = parts;
         this.request = request;
         began = parts.clock().nanos();
-        scanner = Thread.ofVirtual()
-                .name("reshard " + request.plan().id() + " duplicates")
-                .unstarted(this::scanWhenCloned);
+        scanner = parts.term().task("reshard " + request.plan().id() + " duplicates");
         for (int donor = 0; donor < request.donors().size(); donor++) {
             streams.add(new ReshardStream(parts, peers, request, donor, self, this));
         }
@@ -103,23 +102,18 @@ final class RecipientOperation implements ReshardStream.Owner {
 
     /** Starts the streams from their stored positions. */
     void start() {
-        streams.forEach(stream -> stream.start("reshard " + request.plan().id() + " from " + stream.donor()));
-        scanner.start();
+        streams.forEach(ReshardStream::start);
+        scanner.once(this::scanWhenCloned);
     }
 
     /** Cloning does not check for duplicates, while applying oplog entries does. */
-    private void scanWhenCloned() {
-        Operation waiting = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
-        var _ = waiting.await(
-                bell, () -> stopped || streams.stream().allMatch(ReshardStream::isCloned), waiting.deadline());
-        if (stopped) {
-            return;
-        }
+    private void scanWhenCloned(Operation waiting) {
+        var _ = waiting.await(signal, () -> streams.stream().allMatch(ReshardStream::isCloned), waiting.deadline());
         try (View view = parts.views().open()) {
             CollectionEntry copy = view.catalog().get(request.plan().hidden());
             byte[] previous = new byte[0];
             try (RecordCursor entries = view.stored(copy).scanIndex(copy.idIndex())) {
-                while (!stopped && entries.next()) {
+                while (entries.next()) {
                     waiting.checkAlive();
                     byte[] key = entries.indexKey();
                     if (Arrays.equals(key, previous)) {
@@ -134,13 +128,13 @@ final class RecipientOperation implements ReshardStream.Owner {
         } catch (StorageFailure e) {
             failure = ReshardStream.unreadable(e);
         }
-        bell.ring();
+        signal.signalAll();
     }
 
     @Override
     public void advanced(List<BsonValue> duplicates) {
         duplicates.forEach(this::suspect);
-        bell.ring();
+        signal.signalAll();
     }
 
     private void suspect(BsonValue id) {
@@ -171,7 +165,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     @Override
     public void failed(CommandException error) {
         failure = error;
-        bell.ring();
+        signal.signalAll();
     }
 
     boolean isRunning() {
@@ -180,13 +174,9 @@ final class RecipientOperation implements ReshardStream.Owner {
 
     void stop() {
         stopped = true;
-        bell.ring();
+        signal.signalAll();
         streams.forEach(ReshardStream::stop);
-        try {
-            scanner.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        scanner.stop();
     }
 
     /** Whether the clone and its scan for duplicates have finished. */
@@ -231,7 +221,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     }
 
     private boolean await(BooleanSupplier condition, Deadline deadline, Operation operation) {
-        boolean holds = operation.await(bell, () -> failure != null || condition.getAsBoolean(), deadline);
+        boolean holds = operation.await(signal, () -> failure != null || condition.getAsBoolean(), deadline);
         CommandException error = failure;
         if (error != null) {
             throw error;

@@ -17,6 +17,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.AccessMethod;
@@ -32,11 +33,11 @@ import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.SupportingIndex;
 import io.ostraka.sharding.state.ReshardDonorState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
@@ -49,12 +50,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A shard's role as a resharding donor: fixes T0 and runs the critical section. The coordinator requests each step, idempotently. */
-final class ReshardDonor implements AutoCloseable {
+final class ReshardDonor {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
 
     private final MoverParts parts;
     private final Map<UUID, DonorOperation> known = new ConcurrentHashMap<>();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     ReshardDonor(MoverParts parts) {
         this.parts = parts;
@@ -241,7 +241,10 @@ final class ReshardDonor implements AutoCloseable {
                 owned -> owned.block(all(owned.key())));
         if (isNew) {
             donated.blocksSince(began);
-            Thread unused = Thread.ofVirtual().name("unblock " + id).start(() -> unblockLater(id, attempt, bound));
+            parts.term().task("unblock " + id).start(Trigger.after(Duration.ofNanos(bound.nanosLeft())), _ -> {
+                unblockQuietly(id, attempt);
+                return Trigger.DONE;
+            });
         }
         Operation draining = Operation.ofProcess("reshardCollection", "admin", bound);
         try {
@@ -323,14 +326,6 @@ final class ReshardDonor implements AutoCloseable {
         return ReshardRows.attempt(row) > attempt ? row : next(row, ReshardDonorState.FOLLOWING, attempt);
     }
 
-    private void unblockLater(UUID id, int attempt, Deadline bound) {
-        Operation waiting = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
-        if (waiting.waitFor(closed, bound.nanosLeft())) {
-            return;
-        }
-        unblockQuietly(id, attempt);
-    }
-
     private void unblockQuietly(UUID id, int attempt) {
         try {
             DonorOperation donated = donated(id);
@@ -397,10 +392,5 @@ final class ReshardDonor implements AutoCloseable {
                             parts.counters().reshardingBlocked((parts.clock().nanos() - since) / 1_000_000)));
         }
         parts.counters().reshardsNoMore(plan.namespace());
-    }
-
-    @Override
-    public void close() {
-        boolean unused = closed.complete(null);
     }
 }

@@ -151,7 +151,7 @@ final class ReshardFeed extends CopyFeed {
 
     @Override
     protected CompletableFuture<Void> nextChange() {
-        return donor.bell().next();
+        return donor.signal().next();
     }
 
     private boolean isForRecipient(RawDocument document) {

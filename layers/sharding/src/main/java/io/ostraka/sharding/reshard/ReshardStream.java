@@ -68,7 +68,11 @@ final class ReshardStream extends CopyStream {
             int donorIndex,
             ShardId self,
             Owner owner) {
-        super(parts, Optional.of(request.plan().newUuid()), MAX_FAILURES);
+        super(
+                parts,
+                "reshard " + request.plan().id() + " from donor " + donorIndex,
+                Optional.of(request.plan().newUuid()),
+                MAX_FAILURES);
         this.parts = parts;
         this.peers = peers;
         this.self = self;

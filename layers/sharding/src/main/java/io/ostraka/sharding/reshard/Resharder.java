@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -71,10 +70,9 @@ public final class Resharder implements AutoCloseable {
 
     /** Begins to lead. */
     public void start() {
-        Thread unused = Thread.ofVirtual().name("resharding").start(donor::start);
+        parts.term().task("resharding-recovery").once(_ -> donor.start());
         for (Namespace leftover : TrialClone.collections(parts)) {
-            // If this fails, the next primary tries again.
-            var _ = CompletableFuture.runAsync(() -> TrialClone.drop(parts, leftover), Thread::startVirtualThread);
+            parts.term().task("trial-clone-cleanup").once(_ -> TrialClone.drop(parts, leftover));
         }
     }
 
@@ -218,7 +216,7 @@ public final class Resharder implements AutoCloseable {
 
     /** A late request must not open a snapshot that nothing would close. */
     private CopyVerifier verifier(ReshardPlan plan) {
-        parts.duty().get().checkAlive();
+        parts.term().operation().checkAlive();
         return verifiers.computeIfAbsent(plan.id(), id -> {
             try (View view = parts.views().open()) {
                 if (Stream.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS)
@@ -253,7 +251,7 @@ public final class Resharder implements AutoCloseable {
     @Override
     public void close() {
         verifiers.values().forEach(CopyVerifier::close);
-        donor.close();
+
         recipient.close();
     }
 }

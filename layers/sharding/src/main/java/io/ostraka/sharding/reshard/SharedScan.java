@@ -4,8 +4,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Signal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,7 +112,7 @@ final class SharedScan {
     private final long windowBytes;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Bell changed = new Bell();
+    private final Signal changed = new Signal();
     private final Map<ShardId, Backlog> backlogs = new HashMap<>();
 
     /** Until the first request, the recipients that are assumed to be at its position. */
@@ -156,14 +156,14 @@ final class SharedScan {
                 return backlog.complete && backlog.documents.isEmpty();
             });
         } finally {
-            changed.ring();
+            changed.signalAll();
         }
     }
 
     /** Stops queuing for a recipient, which may have finished its clone under an earlier primary. */
     void remove(ShardId recipient) {
         if (locked(() -> expected.remove(recipient) || backlogs.remove(recipient) != null)) {
-            changed.ring();
+            changed.signalAll();
         }
     }
 

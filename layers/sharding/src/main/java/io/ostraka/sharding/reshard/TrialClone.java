@@ -5,6 +5,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.sharding.mover.MoverParts;
@@ -57,7 +58,7 @@ final class TrialClone {
     static void drop(MoverParts parts, Namespace trial) {
         var _ = parts.collections()
                 .fromMigrate()
-                .drop(trial, parts.duty().get().task("drop", Deadline.never(parts.clock())));
+                .drop(trial, parts.term().operation().task("drop", Deadline.never(parts.clock())));
     }
 
     TrialReply run(Operation operation) {
@@ -66,8 +67,7 @@ final class TrialClone {
             Deadline end = Deadline.in(parts.clock(), DURATION_MILLIS);
             var _ = operation.await(CompletableFuture.allOf(IntStream.range(
                             0, request.donors().size())
-                    .mapToObj(donor ->
-                            CompletableFuture.runAsync(() -> cloneFrom(donor, end), Thread::startVirtualThread))
+                    .mapToObj(donor -> Async.run("trial-clone", () -> cloneFrom(donor, end)))
                     .toArray(CompletableFuture<?>[]::new)));
             return new TrialReply(
                     bytes.get() == 0

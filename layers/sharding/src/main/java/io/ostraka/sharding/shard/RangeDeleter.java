@@ -11,6 +11,8 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -22,7 +24,6 @@ import io.ostraka.node.migration.OrphanScan;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.storage.StorageFailure;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * Deletes documents of ranges this shard gave away, and of ranges that came and were not kept: in small batches, by
  * the shard key's index if there is one, skipping documents that are locked or owned again.
  */
-public final class RangeDeleter implements AutoCloseable {
+public final class RangeDeleter {
     /** How the deleter works: entries looked at in one batch, and how often it looks for ranges that are due. */
     public record Limits(int batch, long lookMillis) {
         public static final Limits DEFAULT = new Limits(100, 1_000);
@@ -68,7 +69,8 @@ public final class RangeDeleter implements AutoCloseable {
     private final Limits limits;
     private final ShardCounters counters;
     private final BackgroundScheduler background;
-    private final Loop loop;
+    private final Task task;
+    private final Operation lifetime;
     private volatile LongSupplier batchDelayMillis = () -> 0;
     private volatile IntSupplier maxBatchSize = () -> 0;
     /** Held while one range is being cleaned. */
@@ -84,14 +86,16 @@ public final class RangeDeleter implements AutoCloseable {
             Clock clock,
             Limits limits,
             ShardCounters counters,
-            BackgroundScheduler background) {
+            BackgroundScheduler background,
+            TaskScope term) {
         this.views = views;
         this.orphans = orphans;
         this.atomicWrite = atomicWrite;
         this.counters = counters;
         this.background = background;
         this.clock = clock;
-        loop = new Loop(clock);
+        task = term.task("range-deleter");
+        lifetime = term.operation();
         this.limits = limits;
     }
 
@@ -106,7 +110,7 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     public void start() {
-        loop.start("range deleter", Duration.ofMillis(limits.lookMillis), this::round);
+        task.every(Duration.ofMillis(limits.lookMillis), _ -> round());
     }
 
     private void round() {
@@ -115,6 +119,7 @@ public final class RangeDeleter implements AutoCloseable {
                 try {
                     clean(row, true);
                 } catch (CommandException notNow) {
+                    lifetime.checkNotCanceled();
                     // The other ranges do not wait for this one.
                     LOG.debug("{} is cleaned up later: {}", MoveRows.range(row), notNow.getMessage());
                 }
@@ -129,7 +134,7 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private Operation operation() {
-        return Operation.ofProcess("rangeDeletion", "admin", Deadline.in(clock, CALL_MILLIS));
+        return lifetime.task("rangeDeletion", Deadline.in(clock, CALL_MILLIS));
     }
 
     /** Notes that what came for a plan is to be cleaned up at once. */
@@ -139,7 +144,7 @@ public final class RangeDeleter implements AutoCloseable {
             evaluation.put(MoveRows.RANGE_DELETIONS, row);
             return null;
         });
-        loop.wake();
+        task.wake();
     }
 
     /** How many ranges are to be cleaned up, for {@code serverStatus}. */
@@ -225,7 +230,7 @@ public final class RangeDeleter implements AutoCloseable {
         boolean run() {
             horizon.ifPresent(this::purgeSpan);
             deleteByIndex();
-            return !skipped && !loop.isClosed();
+            return !skipped;
         }
 
         private void purgeSpan(long time) {
@@ -238,7 +243,7 @@ public final class RangeDeleter implements AutoCloseable {
             }
             try (OrphanScan scan = new OrphanScan(views, collection.get(), span.get())) {
                 Optional<OrphanDeleter.Purge> purge = Optional.of(new OrphanDeleter.Purge(time, Optional.of(scan)));
-                while (!loop.isClosed()) {
+                while (true) {
                     long began = clock.nanos();
                     List<RecordId> ids;
                     try (View view = views.open()) {
@@ -257,7 +262,7 @@ public final class RangeDeleter implements AutoCloseable {
         private void deleteByIndex() {
             Optional<OrphanDeleter.Purge> purge = horizon.map(time -> new OrphanDeleter.Purge(time, Optional.empty()));
             Optional<byte[]> after = Optional.empty();
-            for (boolean more = true; more && !loop.isClosed(); ) {
+            for (boolean more = true; more; ) {
                 long began = clock.nanos();
                 Batch batch = batch(task, after);
                 skipped |= batch.over;
@@ -286,10 +291,11 @@ public final class RangeDeleter implements AutoCloseable {
         }
 
         private boolean isThrottled() {
-            return throttled && !cleaning.hasQueuedThreads() && !loop.isClosed();
+            return throttled && !cleaning.hasQueuedThreads();
         }
 
         private void throttle(long began, boolean more) {
+            lifetime.checkNotCanceled();
             if (isThrottled()) {
                 awaitCommit(); // A client's write then waits for at most one batch.
                 background.pace(began);
@@ -298,6 +304,7 @@ public final class RangeDeleter implements AutoCloseable {
                     more && waited < batchDelayMillis.getAsLong() && isThrottled();
                     waited += DELAY_STEP_MILLIS) {
                 clock.pause(DELAY_STEP_MILLIS * 1_000_000);
+                lifetime.checkNotCanceled();
             }
         }
     }
@@ -463,10 +470,5 @@ public final class RangeDeleter implements AutoCloseable {
             return null;
         });
         LOG.debug("cleaned up {} of {}", MoveRows.range(row), MoveRows.namespace(row));
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -14,14 +14,15 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.index.IndexSpecs;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.replicaset.FormatVersion;
 import io.ostraka.replication.Leadership;
 import io.ostraka.sharding.protocol.DdlReplies.ChangeReply;
 import io.ostraka.sharding.protocol.DdlReplies.ShapeReply;
@@ -145,14 +146,12 @@ public final class ShapeCommands {
 
     private Build begin(BuildKey key) {
         Build build = new Build(buildOperation(key.request()), new CompletableFuture<>(), new CompletableFuture<>());
-        Thread unused = Thread.ofVirtual()
-                .name("build indexes of " + key.request().namespace())
-                .start(() -> {
-                    run(key.request(), build);
-                    var _ = Operation.ofProcess("createIndexes", "admin", Deadline.never(clock))
-                            .waitFor(build.forgotten(), RESULT_RETENTION_NANOS);
-                    forget(key, build);
-                });
+        Async.start("build indexes of " + key.request().namespace(), () -> {
+            run(key.request(), build);
+            var _ = Operation.ofProcess("createIndexes", "admin", Deadline.never(clock))
+                    .waitFor(build.forgotten(), RESULT_RETENTION_NANOS);
+            forget(key, build);
+        });
         return build;
     }
 

@@ -19,6 +19,7 @@ import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
@@ -572,10 +573,10 @@ public final class ShardGuard implements PlacementGuard {
                 .toBson();
         // The call runs aside, so that a step-down does not wait for it.
         return operation
-                .await(CompletableFuture.supplyAsync(
+                .await(Async.supply(
+                        "ttl-deletion",
                         () -> parts().config()
-                                .call(request, operation.deadline().atMost(EXPIRE_MILLIS)),
-                        Thread::startVirtualThread))
+                                .call(request, operation.deadline().atMost(EXPIRE_MILLIS))))
                 .getInt64("n")
                 .getValue();
     }

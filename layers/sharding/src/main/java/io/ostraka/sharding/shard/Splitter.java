@@ -3,7 +3,6 @@ package io.ostraka.sharding.shard;
 import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -14,7 +13,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.core.time.Bell;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -25,6 +26,7 @@ import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -42,7 +44,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -57,17 +58,15 @@ import org.slf4j.LoggerFactory;
  * a part of the chunk size since it was last looked at, or that is new here, is looked at by its index. Nothing
  * happens while the config servers are away: attempts come less and less often.
  */
-public final class Splitter implements AutoCloseable {
+public final class Splitter {
     /**
      * How it works.
      *
      * @param part a chunk is looked at when this part of the chunk size has been written to it, as MongoDB did
      * @param lookMillis how often it looks for new chunks
-     * @param firstPauseMillis after a failure
-     * @param lastPauseMillis the longest pause after failures in a row
      */
-    public record Limits(int part, long lookMillis, long firstPauseMillis, long lastPauseMillis) {
-        public static final Limits DEFAULT = new Limits(5, 500, 500, 15_000);
+    public record Limits(int part, long lookMillis) {
+        public static final Limits DEFAULT = new Limits(5, 500);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Splitter.class);
@@ -176,10 +175,8 @@ public final class Splitter implements AutoCloseable {
 
     private Catalog seenCatalog = Catalog.EMPTY;
 
-    private final Bell due = new Bell();
+    private final Task task;
     private final Set<ChunkId> queue = new LinkedHashSet<>();
-    private Thread thread;
-    private volatile boolean closed;
 
     public Splitter(
             Views views,
@@ -188,7 +185,9 @@ public final class Splitter implements AutoCloseable {
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
-            Limits limits) {
+            Limits limits,
+            TaskScope term) {
+        task = term.task("splitter").interruptible().backoffUpTo(Duration.ofSeconds(15));
         this.views = views;
 
         this.background = background;
@@ -201,7 +200,7 @@ public final class Splitter implements AutoCloseable {
 
     public void start() {
         views.catalog().all(CollectionTrait.TRACKED).forEach(entry -> inherited.add(entry.namespace()));
-        thread = Thread.ofVirtual().name("splitter").start(new RestartingLoop(clock, this::loop));
+        task.start(Trigger.after(Duration.ofMillis(limits.lookMillis)), _ -> step());
     }
 
     /** A document of so many bytes was written under a key. Called by writers; cheap, never fails, never waits long. */
@@ -245,7 +244,7 @@ public final class Splitter implements AutoCloseable {
         synchronized (queue) {
             queue.add(id);
         }
-        due.ring();
+        task.wake();
     }
 
     private Optional<ChunkId> first() {
@@ -262,30 +261,17 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    private void loop() {
-        long pause = limits.firstPauseMillis;
-        Optional<ChunkId> next;
-        while ((next = take(limits.lookMillis)).isPresent() || !isClosed()) {
-            try {
-                lookAgain(again);
-                lookAgain(late);
-                if (next.isPresent()) {
-                    look(next.get());
-                } else {
-                    findNew();
-                }
-                pause = limits.firstPauseMillis;
-            } catch (RuntimeException e) {
-                if (e instanceof CommandException) {
-                    LOG.debug("no split: {}", e.getMessage());
-                } else {
-                    LogEvent.log(LOG.atWarn(), 20_000_063, "Checking a chunk for splitting failed", e);
-                }
-                next.ifPresent(this::enqueue);
-                rest(pause);
-                pause = Math.min(limits.lastPauseMillis, pause * 2);
-            }
+    private Trigger step() {
+        lookAgain(again);
+        lookAgain(late);
+        Optional<ChunkId> next = first();
+        try {
+            next.ifPresentOrElse(this::look, this::findNew);
+        } catch (RuntimeException e) {
+            next.ifPresent(this::enqueue);
+            throw e;
         }
+        return isEmpty() ? Trigger.after(Duration.ofMillis(limits.lookMillis)) : Trigger.NOW;
     }
 
     private void lookAgain(Map<ChunkId, Long> times) {
@@ -297,27 +283,6 @@ public final class Splitter implements AutoCloseable {
             }
             return due;
         });
-    }
-
-    private Optional<ChunkId> take(long millis) {
-        pause(() -> closed || !isEmpty(), millis);
-        return closed ? Optional.empty() : first();
-    }
-
-    private void rest(long millis) {
-        pause(() -> closed, millis);
-    }
-
-    private void pause(BooleanSupplier holds, long millis) {
-        try {
-            boolean unused = due.await(holds, clock, TimeUnit.MILLISECONDS.toNanos(millis));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean isClosed() {
-        return closed || Thread.currentThread().isInterrupted();
     }
 
     /** Chunks that came, or that were made from others, since the last look. */
@@ -469,12 +434,12 @@ public final class Splitter implements AutoCloseable {
     }
 
     private Operation operation() {
-        return Operation.ofProcess("autoSplit", "admin", Deadline.in(clock, CALL_MILLIS));
+        return task.operation().task("autoSplit", Deadline.in(clock, CALL_MILLIS));
     }
 
     /** As long as it takes: a collection may have been large before it was sharded. Closing interrupts it. */
     private Operation walking() {
-        return Operation.ofProcess("autoSplit", "admin", Deadline.never(clock));
+        return task.operation().task("autoSplit", Deadline.never(clock));
     }
 
     private void look(ChunkId id) {
@@ -616,20 +581,6 @@ public final class Splitter implements AutoCloseable {
     Optional<BsonDocument> median(Namespace namespace, ShardKey key, KeyRange range, Operation operation) {
         try (View view = views.open()) {
             return view.find(namespace).flatMap(entry -> SplitPoints.median(view, entry, key, range, operation));
-        }
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        due.ring();
-        if (thread != null) {
-            thread.interrupt();
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

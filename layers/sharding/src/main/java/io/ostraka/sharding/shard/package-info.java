@@ -5,7 +5,7 @@
  * ownership in the catalog, and asks {@link io.ostraka.sharding.shard.PlacementRefresher} to fetch the placement from
  * the config servers when the request knows more. {@link io.ostraka.sharding.shard.Splitter} counts what is written
  * into chunks and splits those that outgrow the chunk size. {@link io.ostraka.sharding.shard.RangeDeleter} cleans up
- * what moves leave behind. {@link io.ostraka.sharding.shard.AbandonedBlocks} lets writers go on whom a change has left blocked
+ * what moves leave behind. {@link io.ostraka.sharding.shard.WriteBlockCleaner} lets writers go on whom a change has left blocked
  * that is over.
  *
  * <p><b>What is stored.</b> {@code admin.system.version}, {@code _id: "shardIdentity"}: which shard of which cluster.

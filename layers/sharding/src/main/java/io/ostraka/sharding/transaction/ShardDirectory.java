@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.wire.client.ClusterClient;
@@ -119,9 +120,7 @@ final class ShardDirectory {
     List<RawDocument> runOnAll(List<ShardId> shards, RawDocument command, Operation operation) {
         List<CompletableFuture<RawDocument>> replies = new ArrayList<>();
         for (ShardId shard : shards) {
-            Executor executor = shard.equals(shards.getLast())
-                    ? Runnable::run
-                    : Thread.ofVirtual().name("two-phase-commit")::start;
+            Executor executor = shard.equals(shards.getLast()) ? Runnable::run : Async.executor("two-phase-commit");
             replies.add(CompletableFuture.supplyAsync(() -> run(shard, command, operation), executor));
         }
         var _ = operation.await(CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)));

@@ -14,13 +14,14 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.command.transaction.TransactionCommands;
 import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.view.Views;
-import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.client.ClusterClient;
@@ -38,13 +39,13 @@ import org.slf4j.LoggerFactory;
 
 /** A shard's two-phase commit commands, and the task that finishes interrupted commits. One per term as primary. */
 @NullMarked
-public final class TransactionService implements AutoCloseable {
+public final class TransactionService {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final long ATTEMPT_TIMEOUT_MILLIS = 5_000;
     private static final int MAX_ATTEMPTS_AT_ONCE = 1_000;
 
-    /** The dependencies. The {@code duty} operation is alive only while this member is primary */
+    /** The dependencies. The term has already ended unless this member is primary. */
     public record Parts(
             Views views,
             TransactionEnds participant,
@@ -52,13 +53,13 @@ public final class TransactionService implements AutoCloseable {
             ClusterClient client,
             ConfigLink config,
             Supplier<ShardId> self,
-            Supplier<Operation> duty,
+            TaskScope term,
             Clock clock) {}
 
     private final Parts parts;
     private final ShardDirectory shards;
     private final TransactionCoordinator coordinator;
-    private final Loop loop;
+
     private final Set<Object> attempts = ConcurrentHashMap.newKeySet();
     private Set<TransactionId> previouslyPrepared = Set.of();
 
@@ -66,7 +67,6 @@ public final class TransactionService implements AutoCloseable {
         this.parts = parts;
         shards = new ShardDirectory(parts.client(), parts.config());
         coordinator = new TransactionCoordinator(parts.decisions(), shards, parts.self(), parts.clock());
-        loop = new Loop(parts.clock());
     }
 
     public void start() {
@@ -76,7 +76,7 @@ public final class TransactionService implements AutoCloseable {
             // The shard must still start. Prepared participants request their decisions themselves.
             LogEvent.log(LOG.atError(), 20_001_382, "Cannot resume two-phase commits: {reason}", e.getMessage());
         }
-        loop.start("transaction-recovery", INTERVAL, this::recover);
+        parts.term().task("transaction-recovery").every(INTERVAL, _ -> recover());
     }
 
     private void recover() {
@@ -98,16 +98,16 @@ public final class TransactionService implements AutoCloseable {
         }
         previouslyPrepared = prepared;
         coordinator.abandoned().forEach(id -> attempt(id, operation -> coordinator.finishAbandoned(id, operation)));
-        coordinator.deleteDelivered(parts.duty().get());
+        coordinator.deleteDelivered(parts.term().operation());
     }
 
     /** Each attempt has its own thread, so that an unreachable shard delays only its own transactions. */
     private void attempt(Object key, Consumer<Operation> step) {
         if (attempts.size() < MAX_ATTEMPTS_AT_ONCE && attempts.add(key)) {
-            Thread.ofVirtual().name("transaction-recovery").start(() -> {
+            Async.start("transaction-recovery", () -> {
                 try {
-                    step.accept(parts.duty()
-                            .get()
+                    step.accept(parts.term()
+                            .operation()
                             .task("recoverTransaction", Deadline.in(parts.clock(), ATTEMPT_TIMEOUT_MILLIS)));
                 } catch (CommandException error) {
                     LOG.debug("Recovery of {} will be retried: {}", key, error.getMessage());
@@ -140,7 +140,7 @@ public final class TransactionService implements AutoCloseable {
     }
 
     private TransactionCoordinator asPrimary() {
-        parts.duty().get().checkAlive();
+        parts.term().operation().checkAlive();
         return coordinator;
     }
 
@@ -152,10 +152,5 @@ public final class TransactionService implements AutoCloseable {
     /** Returns {@code serverStatus.twoPhaseCommitCoordinator}. */
     public BsonDocument statistics() {
         return coordinator.statistics();
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -78,7 +77,6 @@ public final class WireServer implements AutoCloseable {
             Thread.ofPlatform().daemon().name("replication-request-", 0).factory(),
             (work, _) -> start("req", work));
     private final List<Acceptor> acceptors = new ArrayList<>();
-    private final List<Runnable> everySecond = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
 
     public WireServer(Parts parts) {
@@ -89,11 +87,6 @@ public final class WireServer implements AutoCloseable {
         this.descriptors = new FileDescriptors.Connections(slots::size, this::closeForStores);
         FileDescriptors.PROCESS.addServer(descriptors);
         startVital("reaper", this::reap);
-    }
-
-    /** From now on runs something once a second, which must not wait, nor fail. */
-    public void everySecond(Runnable work) {
-        everySecond.add(work);
     }
 
     /** Serves what arrives at an acceptor, from now on. The server closes it. */
@@ -337,7 +330,7 @@ public final class WireServer implements AutoCloseable {
         try {
             while (!parts.clock().await(closing, TimeUnit.SECONDS.toNanos(1))) {
                 parts.cursors().closeIdle();
-                everySecond.forEach(Runnable::run);
+
                 long now = parts.clock().nanos();
                 provisional.timedOut(now).forEach(this::rejectIfProvisional);
                 FileDescriptors.PROCESS.reclaimForStores();

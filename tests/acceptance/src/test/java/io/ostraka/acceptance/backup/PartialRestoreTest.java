@@ -13,7 +13,7 @@ import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.PendingRestore;
+import io.ostraka.replicaset.PendingRestore;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess;

@@ -15,6 +15,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.expiry.OplogTruncator;
@@ -84,14 +85,16 @@ class RangeDeleterTest {
                 MemberProcess process = MemberProcess.start(InProcess.settings(0, Optional.empty()), settings);
                 var client = com.mongodb.client.MongoClients.create(
                         "mongodb://" + process.address() + "/?directConnection=true");
-                RangeDeleter deleter = new RangeDeleter(
-                        process.member().views(),
-                        process.member().orphanDeleter(),
-                        process.member().atomicWrite(),
-                        Clock.SYSTEM,
-                        RangeDeleter.Limits.DEFAULT,
-                        new ShardCounters(),
-                        new BackgroundScheduler(Clock.SYSTEM))) {
+                TaskScope term = process.member().taskRunner().newScope()) {
+            RangeDeleter deleter = new RangeDeleter(
+                    process.member().views(),
+                    process.member().orphanDeleter(),
+                    process.member().atomicWrite(),
+                    Clock.SYSTEM,
+                    RangeDeleter.Limits.DEFAULT,
+                    new ShardCounters(),
+                    new BackgroundScheduler(Clock.SYSTEM),
+                    term);
             client.getDatabase("d")
                     .getCollection("things")
                     .insertMany(IntStream.rangeClosed(1, count)

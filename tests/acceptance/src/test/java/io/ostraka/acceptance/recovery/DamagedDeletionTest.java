@@ -18,6 +18,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
@@ -67,14 +68,16 @@ class DamagedDeletionTest {
         Ownership nothing = Ownership.of(key, new PlacementVersion(generation, 1, 0), KeyRanges.NONE);
         try (LocalMembers members = new LocalMembers()) {
             Member member = startDamaged(members, root).process().member();
-            try (RangeDeleter deleter = new RangeDeleter(
-                    member.views(),
-                    member.orphanDeleter(),
-                    member.atomicWrite(),
-                    Clock.SYSTEM,
-                    RangeDeleter.Limits.DEFAULT,
-                    new ShardCounters(),
-                    new BackgroundScheduler(Clock.SYSTEM))) {
+            try (TaskScope term = member.taskRunner().newScope()) {
+                RangeDeleter deleter = new RangeDeleter(
+                        member.views(),
+                        member.orphanDeleter(),
+                        member.atomicWrite(),
+                        Clock.SYSTEM,
+                        RangeDeleter.Limits.DEFAULT,
+                        new ShardCounters(),
+                        new BackgroundScheduler(Clock.SYSTEM),
+                        term);
                 for (Namespace namespace : List.of(DAMAGED, INTACT)) {
                     member.transact(
                             List.of(),

@@ -7,7 +7,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.node.set.SetChanges;
+import io.ostraka.replicaset.Reconfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -439,7 +439,7 @@ class ReplicaSetTest {
             members.initiate(0, 1);
             try (MongoClient client = members.direct(members.primary())) {
                 Awaiting.await(() -> states(status(client)).equals(List.of("PRIMARY", "SECONDARY")));
-                SetChanges third = members.process(2).member().set().changes();
+                Reconfiguration third = members.process(2).member().set().changes();
                 UUID other = UUID.randomUUID();
                 third.promise(other, true);
                 Document config = config(client);

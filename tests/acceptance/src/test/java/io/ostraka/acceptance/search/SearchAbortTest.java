@@ -41,10 +41,7 @@ class SearchAbortTest {
 
         @Override
         public boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
-            // The only other caller is the indexer, which has a platform thread.
-            if (Thread.currentThread().isVirtual()) {
-                copyWaits.complete(true);
-            }
+            copyWaits.complete(true);
             return SYSTEM.await(future, nanosAtMost);
         }
 
@@ -71,7 +68,7 @@ class SearchAbortTest {
                     recipient.views(),
                     recipient::truncate,
                     recipient.diskMonitor(),
-                    recipient.background(),
+                    recipient.taskRunner(),
                     clock))) {
                 recipient.views().useSearch(search);
                 Admin admin = new Admin(client);

@@ -58,7 +58,7 @@ class StructureTest {
     };
 
     private static final String CHECKED =
-            "core query wire command security storage replication node search sharding router lab-core console server lab backup sync junit";
+            "core query wire command security storage replication replica-set node search sharding router lab-core console server lab backup sync junit";
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 

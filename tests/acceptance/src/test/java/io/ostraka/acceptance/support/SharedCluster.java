@@ -76,6 +76,9 @@ public final class SharedCluster implements ParameterResolver {
         @Override
         public void close() {
             try {
+                assertThat(shared.cluster.failures())
+                        .as("members that stopped after a fatal error")
+                        .isEmpty();
                 assertThat(shared.inconsistencies())
                         .as("inconsistencies that the run has left")
                         .isEmpty();

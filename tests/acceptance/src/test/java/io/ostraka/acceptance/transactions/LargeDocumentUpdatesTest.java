@@ -94,9 +94,8 @@ class LargeDocumentUpdatesTest {
                         node.member().views(),
                         node.member().settings().clock(),
                         () -> new OplogTruncator.Limits(1, 1, 0),
-                        keepFrom::getValue,
-                        operation)
-                .trim();
+                        keepFrom::getValue)
+                .trim(operation);
     }
 
     @Test

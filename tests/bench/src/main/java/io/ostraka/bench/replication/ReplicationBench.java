@@ -10,13 +10,13 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
@@ -211,19 +211,20 @@ public final class ReplicationBench {
 
         Set(Path folder, int members, boolean raft, StorageResources resources) throws IOException {
             InMemoryNetwork network = new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM));
-            List<SetConfig.Member> configured = new ArrayList<>();
+            List<ReplicaSetConfig.Member> configured = new ArrayList<>();
             for (int i = 0; i < members; i++) {
                 MemberProcess process =
                         start(Files.createDirectories(folder.resolve("m" + i)), raft, resources, network);
                 processes.add(process);
-                configured.add(new SetConfig.Member(i, process.address(), 1, true, false, new BsonDocument()));
+                configured.add(new ReplicaSetConfig.Member(i, process.address(), 1, true, false, new BsonDocument()));
             }
             primary = processes.getFirst().member();
             if (raft) {
                 primary.set()
                         .changes()
                         .initiate(
-                                Optional.of(new SetConfig("bench", 1, 0, configured, new BsonDocument())), operation());
+                                Optional.of(new ReplicaSetConfig("bench", 1, 0, configured, new BsonDocument())),
+                                operation());
             }
         }
 

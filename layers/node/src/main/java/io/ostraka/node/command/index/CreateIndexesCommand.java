@@ -10,10 +10,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.replicaset.FormatVersion;
 import java.util.List;
 import java.util.Optional;
 

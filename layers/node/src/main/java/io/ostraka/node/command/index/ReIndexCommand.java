@@ -13,8 +13,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
+import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 
 /**

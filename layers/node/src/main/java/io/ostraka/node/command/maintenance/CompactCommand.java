@@ -13,11 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.storage.Engine;
-import io.ostraka.storage.Family;
-import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.RecordStore;
-import java.util.Arrays;
+import io.ostraka.node.disk.Compactor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -32,20 +28,20 @@ import java.util.function.BooleanSupplier;
 public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
-    private final Engine engine;
+    private final Compactor compactor;
     private final SnapshotOpener reading;
     private final BiConsumer<CollectionEntry, Operation> sealer;
     private final BooleanSupplier isPrimary;
 
     public CompactCommand(
             SnapshotOpener reading,
-            Engine engine,
+            Compactor compactor,
             BiConsumer<CollectionEntry, Operation> sealer,
             BooleanSupplier isPrimary) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.reading = reading;
 
-        this.engine = engine;
+        this.compactor = compactor;
         this.sealer = sealer;
         this.isPrimary = isPrimary;
     }
@@ -75,38 +71,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
         if (collection instanceof CollectionEntry series && series.isTimeSeries() && isPrimary.getAsBoolean()) {
             sealer.accept(series, operation);
         }
-        long freed = compact(engine, collection, request.targetMegabytes, operation);
+        long freed = compactor.compact(collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
-    }
-
-    /** Compacts a collection and its indexes, and returns the bytes freed. */
-    static long compact(Engine engine, ReadableCollection collection, long targetMegabytes, Operation operation) {
-        operation.checkAlive();
-        RecordStore records = new RecordStore(collection.ident());
-        long size = engine.estimatedBytes(Family.RECORDS, records.start(), records.end());
-        for (IndexStore entries : collection.indexStores()) {
-            size += engine.estimatedBytes(Family.INDEX, entries.start(), entries.end());
-        }
-        if (size >> 20 < targetMegabytes) {
-            return 0;
-        }
-        long freed = compact(engine, Family.RECORDS, records.start(), records.end(), operation);
-        for (IndexStore entries : collection.indexStores()) {
-            operation.checkAlive();
-            freed += compact(engine, Family.INDEX, entries.start(), entries.end(), operation);
-        }
-        return freed;
-    }
-
-    private static long compact(Engine engine, Family family, byte[] from, byte[] to, Operation operation) {
-        engine.files().checkRoomToCompact();
-        engine.files().flushUnlessFrozen();
-        long before = engine.estimatedBytes(family, from, to);
-        byte[] position = from;
-        while (!Arrays.equals(position, to)) {
-            operation.checkAlive();
-            position = engine.files().compactStep(family, position, to, Long.MAX_VALUE, operation::checkNotCanceled);
-        }
-        return before - engine.estimatedBytes(family, from, to);
     }
 }

@@ -5,7 +5,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.disk.FsyncLock;
+import io.ostraka.node.member.FsyncLock;
 import io.ostraka.storage.Engine;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,6 @@ package io.ostraka.node.command.maintenance;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.OBJECT_IS_BUSY;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
@@ -11,27 +10,18 @@ import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.command.spec.ReplicationSpecs;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.disk.Compactor;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.storage.Engine;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintenance commands.
@@ -47,21 +37,17 @@ import org.slf4j.LoggerFactory;
  * and a new primary has no catch-up phase.
  */
 public final class MaintenanceCommands {
-    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceCommands.class);
 
     private record Quorum(Namespace namespace, List<String> indexes) {}
 
     private final Views views;
-    private final Engine engine;
+    private final Compactor compactor;
     private final WriteUnits units;
-    private final Clock clock;
-    private final AtomicReference<Operation> compacting = new AtomicReference<>();
 
-    public MaintenanceCommands(Views views, Engine engine, WriteUnits units, Clock clock) {
+    public MaintenanceCommands(Views views, Compactor compactor, WriteUnits units) {
         this.views = views;
-        this.engine = engine;
+        this.compactor = compactor;
         this.units = units;
-        this.clock = clock;
     }
 
     public List<Command<?>> all() {
@@ -91,32 +77,11 @@ public final class MaintenanceCommands {
     }
 
     private BsonDocument compact(Compaction request) {
-        Operation running = compacting.get();
         if (!request.enable()) {
-            if (running != null) {
-                running.kill(ErrorCode.INTERRUPTED.because("autoCompact was disabled"));
-            }
+            compactor.stopAutoCompact();
             return new BsonDocument();
         }
-        Operation operation = Operation.ofProcess("autoCompact", "admin", Deadline.never(clock));
-        if (!compacting.compareAndSet(null, operation)) {
-            throw OBJECT_IS_BUSY.because("autoCompact is already running; stop it with {autoCompact: false}");
-        }
-        Thread.ofPlatform().daemon().name("auto-compact").start(() -> {
-            try {
-                long freed = 0;
-                for (CollectionEntry collection : views.catalog().all()) {
-                    if (!collection.isView()) {
-                        freed += CompactCommand.compact(engine, collection, request.targetMegabytes(), operation);
-                    }
-                }
-                LogEvent.log(LOG.atInfo(), 20_000_003, "autoCompact has freed {bytes} bytes", freed);
-            } catch (CommandException ended) {
-                LogEvent.log(LOG.atInfo(), 20_000_002, "autoCompact has ended: {reason}", ended.getMessage());
-            } finally {
-                compacting.set(null);
-            }
-        });
+        compactor.startAutoCompact(request.targetMegabytes());
         return request.runOnce()
                 ? new BsonDocument()
                 : new BsonDocument(

@@ -3,6 +3,7 @@ package io.ostraka.node.command.maintenance;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
 import java.util.ArrayList;
@@ -44,9 +45,8 @@ final class ScanWorkers {
         Queue<Consumer<Worker>> queue = new ConcurrentLinkedQueue<>(scans);
         List<CompletableFuture<Void>> helpers = new ArrayList<>();
         for (int i = 1; i < Math.min(threads, scans.size()); i++) {
-            helpers.add(CompletableFuture.runAsync(
-                    () -> new Worker(operation.task("validate", operation.deadline())).drain(queue),
-                    Thread.ofVirtual().name("validate")::start));
+            helpers.add(Async.run(
+                    "validate", () -> new Worker(operation.task("validate", operation.deadline())).drain(queue)));
         }
         new Worker(operation).drain(queue);
         helpers.forEach(CompletableFuture::join);

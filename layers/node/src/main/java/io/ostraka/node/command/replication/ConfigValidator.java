@@ -2,7 +2,7 @@ package io.ostraka.node.command.replication;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
-import io.ostraka.node.set.SetConfig;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.wire.transport.HostAddresses;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.NullMarked;
 /** A client's replica set configuration and its warnings. Fields of the wrong type only warn, because earlier releases accept them. */
 @NullMarked
 final class ConfigValidator {
-    private final SetConfig config;
+    private final ReplicaSetConfig config;
     private final List<String> warnings;
 
-    /** Parses a configuration, or throws as {@link SetConfig#given} does. */
+    /** Parses a configuration, or throws as {@link ReplicaSetConfig#given} does. */
     ConfigValidator(BsonDocument document, boolean configServer) {
-        config = SetConfig.given(document);
+        config = ReplicaSetConfig.given(document);
         warnings = new ArrayList<>(config.warnings());
         checkDocuments(document, "settings");
         checkBooleans(document, "configsvr", "writeConcernMajorityJournalDefault");
@@ -55,7 +55,7 @@ final class ConfigValidator {
     }
 
     /** Returns the configuration, unless it adds a malformed address. That would make drivers reject every member's {@code hello}. */
-    SetConfig checkedAgainst(Optional<SetConfig> current) {
+    ReplicaSetConfig checkedAgainst(Optional<ReplicaSetConfig> current) {
         List<String> existing = current.map(ConfigValidator::addresses).orElse(List.of());
         for (String address : addresses(config)) {
             if (!HostAddresses.isWellFormed(address) && !existing.contains(address)) {
@@ -71,7 +71,7 @@ final class ConfigValidator {
         return List.copyOf(warnings);
     }
 
-    private static List<String> addresses(SetConfig of) {
+    private static List<String> addresses(ReplicaSetConfig of) {
         return of.members().stream()
                 .flatMap(member -> Stream.concat(
                         Stream.of(member.host()),
@@ -79,7 +79,7 @@ final class ConfigValidator {
                 .toList();
     }
 
-    private void checkHorizons(SetConfig.Member member) {
+    private void checkHorizons(ReplicaSetConfig.Member member) {
         for (String horizon : member.horizons().keySet()) {
             String name = HostAddresses.host(member.hostIn(horizon));
             if (name.matches("[\\d.]+|\\[.*") || !member.horizonOf(name).equals(horizon)) {

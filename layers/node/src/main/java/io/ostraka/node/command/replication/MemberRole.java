@@ -1,10 +1,10 @@
 package io.ostraka.node.command.replication;
 
 import io.ostraka.command.admin.Role;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
@@ -44,8 +44,8 @@ public final class MemberRole implements Role {
         if (set.standalone().isShown()) {
             return new BsonDocument();
         }
-        Optional<SetConfig> config = set.config();
-        Optional<SetConfig.Member> self = set.self();
+        Optional<ReplicaSetConfig> config = set.config();
+        Optional<ReplicaSetConfig.Member> self = set.self();
         if (config.isEmpty() || self.isEmpty() || set.standalone().awaitsInitiate()) {
             return new BsonDocument("secondary", BsonBoolean.FALSE)
                     .append("info", new BsonString("Does not have a valid replica set config"))
@@ -56,7 +56,7 @@ public final class MemberRole implements Role {
         BsonDocument fields = new BsonDocument("setName", new BsonString(set.name()))
                 .append("setVersion", new BsonInt32(config.get().version()))
                 .append("secondary", BsonBoolean.valueOf(state == MemberState.SECONDARY))
-                .append("hosts", hosts(config.get(), horizon, SetConfig.Member::isElectable));
+                .append("hosts", hosts(config.get(), horizon, ReplicaSetConfig.Member::isElectable));
         BsonArray passives = hosts(config.get(), horizon, other -> !other.isElectable());
         if (!passives.isEmpty()) {
             fields.append("passives", passives);
@@ -80,7 +80,7 @@ public final class MemberRole implements Role {
         return fields.append("lastWrite", lastWrite());
     }
 
-    private static BsonArray hosts(SetConfig config, String horizon, Predicate<SetConfig.Member> which) {
+    private static BsonArray hosts(ReplicaSetConfig config, String horizon, Predicate<ReplicaSetConfig.Member> which) {
         return new BsonArray(config.members().stream()
                 .filter(other -> !other.hidden())
                 .filter(which)

@@ -18,17 +18,17 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.OplogBounds;
-import io.ostraka.node.set.MemberRequests.ForceRequest;
-import io.ostraka.node.set.MemberRequests.HandOverRequest;
-import io.ostraka.node.set.MemberRequests.JoinSetRequest;
-import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
-import io.ostraka.node.set.MemberRequests.NoopRequest;
-import io.ostraka.node.set.MemberRequests.PromiseRequest;
-import io.ostraka.node.set.MemberRequests.RaftRequest;
-import io.ostraka.node.set.RaftMembers;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.replicaset.MemberRequests.ForceRequest;
+import io.ostraka.replicaset.MemberRequests.HandOverRequest;
+import io.ostraka.replicaset.MemberRequests.JoinSetRequest;
+import io.ostraka.replicaset.MemberRequests.MemberStatusRequest;
+import io.ostraka.replicaset.MemberRequests.NoopRequest;
+import io.ostraka.replicaset.MemberRequests.PromiseRequest;
+import io.ostraka.replicaset.MemberRequests.RaftRequest;
+import io.ostraka.replicaset.RaftMembers;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.storage.directory.Stamp;
 import java.util.List;
 import java.util.Optional;
@@ -200,7 +200,7 @@ public final class ReplicaSetCommands {
 
     private BsonDocument config() {
         set.standalone().checkInitiated();
-        SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         return new BsonDocument(
                 "config",
                 set.isOfConfigServers() ? config.toBson().append("configsvr", BsonBoolean.TRUE) : config.toBson());
@@ -208,7 +208,7 @@ public final class ReplicaSetCommands {
 
     /** Accepts only the primary as a sync source. */
     private BsonDocument syncFrom(String host) {
-        SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         if (config.member(host).isEmpty()) {
             throw NODE_NOT_FOUND.because("Could not find member \"%s\" in replica set", host);
         }

@@ -5,14 +5,14 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.set.MemberDisks;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
+import io.ostraka.replicaset.MemberDisks;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.replication.raft.RaftTimes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ public final class ReplicaSetStatus {
     /** @throws io.ostraka.core.error.CommandException 94 NotYetInitialized */
     BsonDocument of(Operation operation) {
         set.standalone().checkInitiated();
-        SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         if (set.state() == MemberState.REMOVED) {
             throw INVALID_REPLICA_SET_CONFIG
                     .because("Our replica set config is invalid or we are not a member of it")
@@ -50,25 +50,18 @@ public final class ReplicaSetStatus {
                             new BsonString("This member was removed from " + set.name()
                                     + ". Run rs.status() or rs.add() on the primary.")));
         }
-        Optional<SetConfig.Member> self = set.self();
-        List<CompletableFuture<BsonDocument>> rows = new ArrayList<>();
-        for (SetConfig.Member each : config.members()) {
-            CompletableFuture<BsonDocument> row = new CompletableFuture<>();
-            rows.add(row);
-            if (self.isPresent() && self.get().equals(each)) {
-                row.complete(self(each, config));
-            } else {
-                Thread.ofVirtual()
-                        .name("status of " + each.host())
-                        .start(() -> row.complete(other(each, config, operation)));
-            }
-        }
+        Optional<ReplicaSetConfig.Member> self = set.self();
+        List<CompletableFuture<BsonDocument>> rows = config.members().stream()
+                .map(each -> self.equals(Optional.of(each))
+                        ? CompletableFuture.completedFuture(self(each, config))
+                        : Async.supply("member-status", () -> other(each, config, operation)))
+                .toList();
         BsonArray members = new BsonArray();
         for (CompletableFuture<BsonDocument> row : rows) {
             members.add(operation.await(row));
         }
-        int voters =
-                (int) config.members().stream().filter(SetConfig.Member::votes).count();
+        int voters = (int)
+                config.members().stream().filter(ReplicaSetConfig.Member::votes).count();
         BsonDocument opTime = MemberRole.opTime(views, set);
         BsonDateTime last = date(views.time());
         return new BsonDocument("set", new BsonString(set.name()))
@@ -105,15 +98,15 @@ public final class ReplicaSetStatus {
         return set.state() == MemberState.PRIMARY ? "" : set.primary().orElse("");
     }
 
-    private static int idOf(String host, SetConfig config) {
-        return config.member(host).map(SetConfig.Member::id).orElse(-1);
+    private static int idOf(String host, ReplicaSetConfig config) {
+        return config.member(host).map(ReplicaSetConfig.Member::id).orElse(-1);
     }
 
     private static BsonString infoMessage(boolean paused) {
         return new BsonString(paused ? "Replication is paused until this member has more free disk space" : "");
     }
 
-    private BsonDocument self(SetConfig.Member self, SetConfig config) {
+    private BsonDocument self(ReplicaSetConfig.Member self, ReplicaSetConfig config) {
         MemberState state = set.state();
         BsonDocument row = row(self, state, 1)
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))
@@ -140,13 +133,13 @@ public final class ReplicaSetStatus {
                 .append("lastHeartbeatMessage", new BsonString(""));
     }
 
-    private BsonDocument other(SetConfig.Member other, SetConfig config, Operation operation) {
+    private BsonDocument other(ReplicaSetConfig.Member other, ReplicaSetConfig config, Operation operation) {
         long asked = clock.nanos();
         Optional<BsonDocument> about = Optional.empty();
         String problem;
         try {
-            about = Optional.of(set.requestStatus(other, operation));
-            problem = set.whyNotTheSame(other, about.get());
+            about = Optional.of(set.monitor().requestStatus(other, operation));
+            problem = set.monitor().mismatch(other, about.get());
         } catch (CommandException unreachable) {
             operation.checkAlive();
             problem = unreachable.code() == ErrorCode.MAX_TIME_MS_EXPIRED
@@ -194,7 +187,7 @@ public final class ReplicaSetStatus {
                 .append("configTerm", new BsonInt64(config.term()));
     }
 
-    private static BsonDocument row(SetConfig.Member each, MemberState state, int health) {
+    private static BsonDocument row(ReplicaSetConfig.Member each, MemberState state, int health) {
         return new BsonDocument("_id", new BsonInt32(each.id()))
                 .append("name", new BsonString(each.host()))
                 .append("health", new BsonDouble(health))

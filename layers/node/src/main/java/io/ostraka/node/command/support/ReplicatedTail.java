@@ -4,8 +4,8 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
 import org.jspecify.annotations.NullMarked;
 
 /** Fails a change stream or tailable cursor that waits on a removed member, where no write will arrive. */

@@ -8,8 +8,8 @@ import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
 import org.bson.BsonString;
 
 /**

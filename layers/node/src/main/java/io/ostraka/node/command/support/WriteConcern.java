@@ -9,11 +9,11 @@ import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.set.ReplicationProgress;
-import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replicaset.ReplicaSetConfig;
+import io.ostraka.replicaset.ReplicationProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -47,7 +47,8 @@ public final class WriteConcern implements WriteConcernGate.Replication {
                                 await(config, Math.min(quorumBefore, progress.commitQuorum()), concern, operation));
     }
 
-    private Optional<BsonDocument> await(SetConfig config, int quorum, RawDocument concern, Operation operation) {
+    private Optional<BsonDocument> await(
+            ReplicaSetConfig config, int quorum, RawDocument concern, Operation operation) {
         BsonValue w = concern.get("w");
         long millis = concern.get("wtimeout") instanceof BsonNumber number ? number.longValue() : 0;
         checkSatisfiable(config, w);
@@ -62,7 +63,7 @@ public final class WriteConcern implements WriteConcernGate.Replication {
     }
 
     /** Throws if a reconfiguration during the wait has made it endless. */
-    private boolean isMet(SetConfig current, BsonValue w, List<SetConfig.Member> applied) {
+    private boolean isMet(ReplicaSetConfig current, BsonValue w, List<ReplicaSetConfig.Member> applied) {
         if (enough(current, w).test(applied)) {
             return true;
         }
@@ -74,13 +75,13 @@ public final class WriteConcern implements WriteConcernGate.Replication {
         return false;
     }
 
-    private static void checkSatisfiable(SetConfig config, BsonValue w) {
+    private static void checkSatisfiable(ReplicaSetConfig config, BsonValue w) {
         if (!enough(config, w).test(config.members())) {
             throw UNSATISFIABLE_WRITE_CONCERN.because("Not enough data-bearing nodes");
         }
     }
 
-    private static Predicate<List<SetConfig.Member>> enough(SetConfig config, BsonValue w) {
+    private static Predicate<List<ReplicaSetConfig.Member>> enough(ReplicaSetConfig config, BsonValue w) {
         if (w.isNumber()) {
             long wanted = w.asNumber().longValue();
             return members -> members.size() >= wanted;

@@ -11,9 +11,9 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Views;
+import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 import org.bson.BsonString;
 

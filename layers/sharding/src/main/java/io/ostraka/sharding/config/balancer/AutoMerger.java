@@ -1,13 +1,13 @@
 package io.ostraka.sharding.config.balancer;
 
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.MergePolicy;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ import org.bson.BsonDocument;
  * config.settings} and the collection's {@code enableAutoMerge}. Skips jumbo chunks, recently migrated chunks and zone
  * boundaries. Empty chunks are usually pre-split, so they merge only if {@code enableAutoMerge} is explicitly true.
  */
-public final class AutoMerger implements AutoCloseable {
+public final class AutoMerger {
     /** Chunks whose sizes are asked for at once. */
     private static final int ASKED = 1_000;
 
@@ -38,26 +38,21 @@ public final class AutoMerger implements AutoCloseable {
     private final ConfigServices services;
     private final Zones zones;
     private final Balancer.Limits limits;
-    private final Loop loop;
 
     public AutoMerger(ConfigServices services, Zones zones, Balancer.Limits limits) {
         this.services = services;
         this.zones = zones;
         this.limits = limits;
-        this.loop = new Loop(services.clock());
     }
 
-    public void start() {
-        loop.start("merger", limits.merges(), this::round);
-    }
-
-    private void round() {
+    public void round(Operation operation) {
         services.catalog().history().trim(services.clock().wallMillis());
         boolean on = services.settings().automerge()
                 && services.settings().balancerOn()
                 && services.settings().inWindow(services.clock().wallMillis());
         for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-            if (on && !loop.isClosed() && row.mayMerge() && row.mayBalance() && !row.isUnsplittable()) {
+            operation.checkAlive();
+            if (on && row.mayMerge() && row.mayBalance() && !row.isUnsplittable()) {
                 merge(row);
             }
         }
@@ -137,10 +132,5 @@ public final class AutoMerger implements AutoCloseable {
                                 new ChunkSizesRequest(row.namespace(), ranges).toBson(),
                                 Deadline.in(services.clock(), SIZES_MILLIS)))
                 .bytes();
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

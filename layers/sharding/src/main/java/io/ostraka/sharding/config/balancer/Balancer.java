@@ -3,11 +3,13 @@ package io.ostraka.sharding.config.balancer;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Bell;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Signal;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterLoad;
 import io.ostraka.sharding.balancer.ClusterState;
@@ -19,7 +21,6 @@ import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.ddl.MovePrimary;
-import io.ostraka.sharding.loop.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs balancer rounds on the config server primary and records them in {@code config.actionlog}.
  */
-public final class Balancer implements AutoCloseable {
+public final class Balancer {
     /**
      * Pauses.
      *
@@ -69,14 +70,13 @@ public final class Balancer implements AutoCloseable {
     private final Limits limits;
     private final LoadInputs loads;
     private final DecisionLog decisions;
-    private final Pause pause;
-    private final Bell roundEnded = new Bell();
+    private final Task task;
+    private final Signal roundEnded = new Signal();
     private final AtomicLong rounds = new AtomicLong();
 
-    /** The collections whose last migration failed, oldest failure first. Used only by {@link #thread}. */
+    /** The collections whose last migration failed, oldest failure first. Used only by {@link #task}. */
     private final List<UUID> failing = new ArrayList<>();
 
-    private Thread thread;
     private volatile boolean inRound;
     private volatile String hindrance = "";
 
@@ -85,18 +85,19 @@ public final class Balancer implements AutoCloseable {
             ChunkMigrations moves,
             Defragmenter defragmenter,
             LoadInputs loads,
-            Limits limits) {
+            Limits limits,
+            TaskScope term) {
         this.loads = loads;
         decisions = new DecisionLog(services);
         this.defragmenter = defragmenter;
         this.services = services;
         this.moves = moves;
         this.limits = limits;
-        pause = new Pause(services.clock());
+        task = term.task("balancer").interruptible();
     }
 
     public void start() {
-        thread = Thread.ofVirtual().name("balancer").start(new RestartingLoop(services.clock(), this::loop));
+        task.start(Trigger.after(limits.afterWork()), this::step);
     }
 
     boolean isInRound() {
@@ -113,7 +114,7 @@ public final class Balancer implements AutoCloseable {
 
     /** Ends the pause: something may be out of balance. */
     public void wake() {
-        pause.wake();
+        task.wake();
     }
 
     /** Why the last round has not come to its moves, as when a shard did not say what it holds. */
@@ -124,34 +125,32 @@ public final class Balancer implements AutoCloseable {
     /** Waits until no round runs. @return whether that was so in time */
     boolean awaitNoRound(long nanos) {
         try {
-            return roundEnded.await(() -> !inRound || pause.isClosed(), services.clock(), nanos);
+            return roundEnded.await(() -> !inRound || !task.isRunning(), services.clock(), nanos);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
-    private void loop() {
-        Duration next = limits.afterWork();
-        while (pause.await(next)) {
-            next = limits.idle();
-            inRound = true;
-            try {
-                if (services.settings().balancerOn()
-                        && services.settings().inWindow(services.clock().wallMillis())) {
-                    next = round();
-                    hindrance = "";
-                }
-            } catch (RuntimeException e) {
-                LogEvent.log(LOG.atInfo(), 20_000_043, "Balancer round failed: {reason}", e.getMessage());
-                hindrance = String.valueOf(e.getMessage());
-                note(0, 0, 0, hindrance);
-            } finally {
-                inRound = next.isZero();
-                long unused = rounds.incrementAndGet();
-                roundEnded.ring();
+    private Trigger step(Operation operation) {
+        Duration next = limits.idle();
+        inRound = true;
+        try {
+            if (services.settings().balancerOn()
+                    && services.settings().inWindow(services.clock().wallMillis())) {
+                next = round();
+                hindrance = "";
             }
+        } catch (RuntimeException e) {
+            LogEvent.log(LOG.atInfo(), 20_000_043, "Balancer round failed: {reason}", e.getMessage());
+            hindrance = String.valueOf(e.getMessage());
+            note(0, 0, 0, hindrance);
+        } finally {
+            inRound = next.isZero();
+            rounds.incrementAndGet();
+            roundEnded.signalAll();
         }
+        return Trigger.after(next);
     }
 
     /** A move of a round. */
@@ -274,13 +273,8 @@ public final class Balancer implements AutoCloseable {
         }
     }
 
-    @Override
+    /** Ends the waits for a round, once the term has ended. */
     public void close() {
-        pause.close();
-        roundEnded.ring();
-        if (thread != null) {
-            // A round waits for moves; they end when the client to the shards is closed.
-            thread.interrupt();
-        }
+        roundEnded.signalAll();
     }
 }

@@ -2,10 +2,10 @@ package io.ostraka.sharding.config.balancer;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,26 +17,22 @@ import org.slf4j.LoggerFactory;
 
 /** Makes shards reload the chunk size and the autosplit setting, which they receive only with a routing table. */
 @NullMarked
-public final class SplitSettingsPublisher implements AutoCloseable {
+public final class SplitSettingsPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(SplitSettingsPublisher.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long REQUEST_TIMEOUT_MILLIS = 5_000;
 
     private record Settings(long chunkBytes, boolean autosplit) {}
 
     private final ConfigServices services;
-    private final Loop loop;
+
     private final Set<ShardId> outdated = new TreeSet<>();
     private Settings published;
 
     public SplitSettingsPublisher(ConfigServices services) {
         this.services = services;
-        loop = new Loop(services.clock());
-        published = current();
-    }
 
-    public void start() {
-        loop.start("split-settings", INTERVAL, this::round);
+        published = current();
     }
 
     private Settings current() {
@@ -44,23 +40,23 @@ public final class SplitSettingsPublisher implements AutoCloseable {
                 services.settings().chunkBytes(), services.settings().autosplit());
     }
 
-    private void round() {
+    public void round(Operation operation) {
         Settings current = current();
         if (!current.equals(published)) {
             services.catalog().shards().forEach(shard -> outdated.add(shard.id()));
             published = current;
         }
-        outdated.removeIf(this::refresh);
+        outdated.removeIf(shard -> refresh(shard, operation));
     }
 
-    private boolean refresh(ShardId shard) {
+    private boolean refresh(ShardId shard, Operation operation) {
         try {
             for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-                if (!loop.isClosed()
-                        && services.catalog()
-                                .table(row.namespace())
-                                .filter(table -> table.shards().contains(shard))
-                                .isPresent()) {
+                operation.checkAlive();
+                if (services.catalog()
+                        .table(row.namespace())
+                        .filter(table -> table.shards().contains(shard))
+                        .isPresent()) {
                     var _ = services.shards()
                             .call(
                                     shard,
@@ -73,10 +69,5 @@ public final class SplitSettingsPublisher implements AutoCloseable {
             LOG.debug("The split settings will be sent to {} again", shard, e);
             return false;
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -49,6 +49,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -76,6 +78,9 @@ public final class ChunkMigrations {
     private final CoordinatorDriver driver;
     private final ShardCaller shards;
     private final Clock clock;
+
+    /** The collections that {@link #distribute} is working on, once for each call. */
+    private final List<Namespace> distributing = new CopyOnWriteArrayList<>();
 
     public ChunkMigrations(
             ClusterCatalog catalog,
@@ -180,10 +185,20 @@ public final class ChunkMigrations {
     }
 
     /**
-     * Splits and migrates the single chunk of a newly sharded collection. After a failure the collection is still sharded, and
-     * the balancer distributes it.
+     * Runs {@code shard}, which shards a collection in one chunk, and then splits and migrates it into the chunks returned. The
+     * balancer leaves the collection alone meanwhile, and distributes it if a migration fails.
      */
-    public void distribute(Namespace namespace, UUID uuid, List<ReshardPlan.Part> chunks, Operation operation) {
+    public void distribute(
+            Namespace namespace, UUID uuid, Supplier<List<ReshardPlan.Part>> shard, Operation operation) {
+        distributing.add(namespace);
+        try {
+            placeChunks(namespace, uuid, shard.get(), operation);
+        } finally {
+            distributing.remove(namespace);
+        }
+    }
+
+    private void placeChunks(Namespace namespace, UUID uuid, List<ReshardPlan.Part> chunks, Operation operation) {
         Optional<Generation> generation = catalog.collection(namespace)
                 .filter(row -> row.uuid().equals(uuid))
                 .map(CollectionRow::generation);
@@ -280,8 +295,9 @@ public final class ChunkMigrations {
                     jumbo.add(chunk.range());
                 }
             }
-            boolean blocked =
-                    isBlocked(row) || withoutKeyIndex.contains(row.namespace().toString());
+            boolean blocked = isBlocked(row)
+                    || distributing.contains(row.namespace())
+                    || withoutKeyIndex.contains(row.namespace().toString());
             collections.add(new ClusterState.Collection(
                     table.get(),
                     bytes.getOrDefault(row.namespace().toString(), Map.of()),

@@ -13,6 +13,8 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -70,19 +72,15 @@ public final class GlobalIndexService implements AutoCloseable {
         catalog = new GlobalIndexCatalog(services.catalog());
     }
 
-    public void start() {
-        var _ = CompletableFuture.runAsync(
-                () -> {
-                    while (true) {
-                        try {
-                            reconcile();
-                        } catch (CommandException e) {
-                            LOG.debug("Global indexes will be checked again: {}", e.getMessage());
-                        }
-                        background.sleep(INTERVAL); // Throws at step-down.
-                    }
-                },
-                threads);
+    public void start(Task task) {
+        task.start(Trigger.NOW, _ -> {
+            try {
+                reconcile();
+            } catch (CommandException e) {
+                LOG.debug("Global indexes will be checked again: {}", e.getMessage());
+            }
+            return Trigger.after(INTERVAL);
+        });
     }
 
     /** Returns the handler of one index command on a collection. */

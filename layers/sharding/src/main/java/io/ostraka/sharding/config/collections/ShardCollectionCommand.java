@@ -45,6 +45,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -272,7 +273,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     private RawDocument once(Request request, Optional<CollectionRow> existing, Operation operation) {
         if (existing.isPresent() && existing.get().isUnsplittable()) {
-            List<ReshardPlan.Part> chunks = services.locks()
+            Supplier<List<ReshardPlan.Part>> chunks = () -> services.locks()
                     .with(
                             LockRequest.keyChange(ShardCollection.TYPE, request.namespace),
                             operation,

@@ -14,7 +14,6 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.loop.Loop;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -28,29 +27,21 @@ import org.slf4j.LoggerFactory;
 
 /** Drops the temporary {@code $out} collections whose routers no longer renew their leases. Thread-safe. */
 @NullMarked
-public final class TemporaryCollectionLeases implements AutoCloseable {
+public final class TemporaryCollectionLeases {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryCollectionLeases.class);
 
     /** A lease takes about 300 bytes. A collection without one stays until its shard's next election. */
     private static final int MAX_LEASES = 10_000;
 
-    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    public static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final long DROP_TIMEOUT_MILLIS = 10_000;
 
     private final ConfigServices services;
-    private final Operation background;
-    private final Loop loop;
+
     private final Map<Namespace, Deadline> leases = new ConcurrentHashMap<>();
 
-    /** Creates the task; {@code background} is killed at step-down. */
-    public TemporaryCollectionLeases(ConfigServices services, Operation background) {
+    public TemporaryCollectionLeases(ConfigServices services) {
         this.services = services;
-        this.background = background;
-        loop = new Loop(services.clock());
-    }
-
-    public void start() {
-        loop.start("temporary-collections", INTERVAL, this::expire);
     }
 
     public Command<?> command() {
@@ -72,7 +63,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
         }
     }
 
-    private void expire() {
+    public void expire(Operation background) {
         // Shards cannot drop tracked collections, so these expire even if no router has leased them here.
         services.catalog().collections(Optional.empty()).stream()
                 .map(CollectionRow::namespace)
@@ -85,7 +76,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
             background.checkAlive();
             try {
                 if (lease.hasPassed()) {
-                    drop(namespace);
+                    drop(namespace, background);
                     leases.remove(namespace, lease);
                 }
             } catch (CommandException e) {
@@ -94,7 +85,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
         });
     }
 
-    private void drop(Namespace namespace) {
+    private void drop(Namespace namespace, Operation background) {
         if (services.catalog()
                 .collection(namespace)
                 .filter(row -> !row.isUnsplittable())
@@ -110,10 +101,5 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
                     .database(namespace.database())
                     .ifPresent(database -> services.shards().call(database.primary(), drop, operation.deadline()));
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

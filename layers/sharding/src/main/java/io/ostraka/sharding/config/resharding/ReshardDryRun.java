@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -82,9 +83,7 @@ final class ReshardDryRun {
         Map<ShardId, CompletableFuture<BsonDocument>> pending = new TreeMap<>();
         shards.forEach(shard -> pending.put(
                 shard,
-                CompletableFuture.supplyAsync(
-                        () -> services.shards().call(shard, command.apply(shard), deadline),
-                        Thread::startVirtualThread)));
+                Async.supply("reshard-dry-run", () -> services.shards().call(shard, command.apply(shard), deadline))));
         Map<ShardId, BsonDocument> replies = new TreeMap<>();
         pending.forEach((shard, reply) -> replies.put(shard, operation.await(reply)));
         return replies;

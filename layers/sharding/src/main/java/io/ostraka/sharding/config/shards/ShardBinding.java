@@ -3,7 +3,7 @@ package io.ostraka.sharding.config.shards;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.SetConfig;
+import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
@@ -30,7 +30,7 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
 
     /** Returns the shard bound to the replica set of {@code primary}. */
     ShardRow bind(ShardRow shard, String primary, Operation operation) {
-        SetConfig config = SetConfig.of(
+        ReplicaSetConfig config = ReplicaSetConfig.of(
                 call(primary, "replSetGetConfig", operation.deadline()).getDocument("config"));
         return shard.boundTo(config.setId(), config.version());
     }

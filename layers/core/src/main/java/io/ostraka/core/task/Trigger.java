@@ -1,0 +1,30 @@
+package io.ostraka.core.task;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** When a task runs its next step: as soon as the event has happened, the timeout has elapsed, or the task is woken. */
+@NullMarked
+public record Trigger(CompletableFuture<?> event, Duration timeout) {
+    private static final CompletableFuture<Void> NO_EVENT = new CompletableFuture<>();
+    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+    public static final Trigger NOW = after(Duration.ZERO);
+    public static final Trigger WHEN_WOKEN = after(FOREVER);
+
+    /** Ends the task. */
+    public static final Trigger DONE = new Trigger(new CompletableFuture<>(), FOREVER);
+
+    public static Trigger after(Duration delay) {
+        return new Trigger(NO_EVENT, delay);
+    }
+
+    public static Trigger on(CompletableFuture<?> event) {
+        return new Trigger(event, FOREVER);
+    }
+
+    boolean hasEvent() {
+        return !event.equals(NO_EVENT);
+    }
+}

@@ -1,0 +1,76 @@
+package io.ostraka.node.member;
+
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.replicaset.MemberData;
+import io.ostraka.replication.ReplicatedState;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Gives replica set management access to the engine. {@code writer} is available once the replica set has opened. */
+@NullMarked
+record ReplicatedData(
+        StateMachine state, Views views, Supplier<AtomicWrite> writer, HybridClock clock, IntSupplier stampedFormat)
+        implements MemberData {
+    @Override
+    public Optional<BsonDocument> find(BsonValue id) {
+        return Lookup.setDocument(views, id);
+    }
+
+    @Override
+    public void write(List<BsonDocument> upserts, List<BsonValue> deletedIds, Operation operation) {
+        var _ = writer.get().run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
+            upserts.forEach(document -> write.put(Catalog.SET_CONFIG, document));
+            deletedIds.forEach(id -> write.delete(Catalog.SET_CONFIG, id));
+            return true;
+        });
+    }
+
+    @Override
+    public int format() {
+        return StoredFormat.read(views);
+    }
+
+    @Override
+    public void enableFormat(int version, Operation operation) {
+        write(List.of(StoredFormat.document(version)), List.of(), operation);
+    }
+
+    @Override
+    public long time() {
+        return views.time();
+    }
+
+    @Override
+    public long term() {
+        return views.term();
+    }
+
+    @Override
+    public ReplicatedState withLocalLog() {
+        return state.withLocalLog(stampedFormat);
+    }
+
+    @Override
+    public ReplicatedState withRaftLog() {
+        return state.withRaftLog();
+    }
+
+    @Override
+    public byte[] noOp() {
+        return ProposalCodec.encode(Proposal.noOp(clock.reading().getValue()));
+    }
+}

@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
+  <artifactId>ostraka-replica-set</artifactId>
+  <dependencies>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+  </dependencies>
+</project>

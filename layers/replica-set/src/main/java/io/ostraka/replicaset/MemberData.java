@@ -1,0 +1,41 @@
+package io.ostraka.replicaset;
+
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.ReplicatedState;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** The member's replicated data, as far as replica set management uses it. Thread-safe. */
+@NullMarked
+public interface MemberData {
+    /** Returns a document of {@code admin.system.replset} by its {@code _id}. */
+    Optional<BsonDocument> find(BsonValue id);
+
+    /** Commits changes to {@code admin.system.replset} atomically. Even an empty write first waits for earlier ones. */
+    void write(List<BsonDocument> upserts, List<BsonValue> deletedIds, Operation operation);
+
+    /** The enabled data format version. */
+    int format();
+
+    void enableFormat(int version, Operation operation);
+
+    /** The cluster time of the last applied write. */
+    long time();
+
+    /** The term of the last applied write. */
+    long term();
+
+    /** The state machine, with the log that it uses at present. */
+    ReplicatedState state();
+
+    /** Prepares the state machine for a group of one, which has no Raft log. */
+    ReplicatedState withLocalLog();
+
+    ReplicatedState withRaftLog();
+
+    /** Encodes a proposal that changes nothing. */
+    byte[] noOp();
+}

@@ -1,0 +1,574 @@
+package io.ostraka.replicaset;
+
+import static io.ostraka.core.error.ErrorCode.ALREADY_INITIALIZED;
+import static io.ostraka.core.error.ErrorCode.CANNOT_INITIALIZE_NODE_WITH_DATA;
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
+import static io.ostraka.core.error.ErrorCode.NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE;
+import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.RaftMember;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.bson.BsonDocument;
+import org.bson.types.ObjectId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How a set is made and its members come and go. One change at a time; safe for many threads. */
+public final class Reconfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
+
+    private final ReplicaSet set;
+    private final ReentrantLock changing = new ReentrantLock();
+    final RaftMembership membership;
+    private final InitiationPledge promise;
+
+    Reconfiguration(ReplicaSet set) {
+        this.set = set;
+        membership = new RaftMembership(set);
+        promise = new InitiationPledge(set.parts().clock());
+    }
+
+    /**
+     * Makes a set of members that have no data, but for this one.
+     *
+     * @param given the configuration; this member alone if there is none
+     * @throws CommandException 23 AlreadyInitialized, 74 NodeNotFound, 93 InvalidReplicaSetConfig, 110
+     */
+    public void initiate(Optional<ReplicaSetConfig> given, Operation operation) {
+        change(() -> {
+            if (isOfItsOwn()) {
+                ReplicaSetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
+                ReplicaSetConfig config = given.orElse(present);
+                checkNew(config, given.isPresent());
+                awaitLeadership(operation);
+                replace(present, config, false, Set.of(), operation);
+                return;
+            }
+            boolean begun = hasBegun(operation);
+            if (!begun && !set.isFree()) {
+                throw ALREADY_INITIALIZED.because("already initialized");
+            }
+            ReplicaSetConfig config = given.orElseGet(() -> ReplicaSetConfig.alone(
+                    set.parts().name(), set.parts().address().get(), 0));
+            checkNew(config, given.isPresent());
+            StoredConfig wanted = identify(config, Map.of(), operation);
+            ReplicaSetConfig.Member self = wanted.member(set.parts().self())
+                    .orElseThrow(() -> INVALID_REPLICA_SET_CONFIG.because(
+                            "No host described in new configuration with replica set name %s maps to this node",
+                            set.parts().name()));
+            if (!self.isElectable()) {
+                throw INVALID_REPLICA_SET_CONFIG.because(
+                        "This node, %s, is not electable under the new configuration. Run replSetInitiate on a member with a priority above 0.",
+                        self.host());
+            }
+            askForPromises(wanted, operation);
+            if (!begun && config.members().size() == 1) {
+                set.startAloneAs(self.host());
+            } else if (!begun) {
+                set.group()
+                        .become(RaftGroup.create(
+                                ReplicaSet.settings(set.parts(), set.calls()),
+                                set.parts().ids().uuid(),
+                                List.of(membership.raftMember(set.parts().self(), self))));
+            }
+            awaitLeadership(operation);
+            ReplicaSetConfig made = config.with(config.version(), set.term()).withSetId(newSetId());
+            store(new StoredConfig(made, wanted.ids()), operation);
+            set.format()
+                    .tryUpgrade(operation)
+                    .ifPresent(host -> LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_011,
+                            "Using data format {format}: {host} is unreachable or runs an older release",
+                            set.format().current(),
+                            host));
+            membership.follow(operation);
+        });
+    }
+
+    /** Whether this member has data and leads itself, and was started to be in a set that nobody has configured. */
+    private boolean isOfItsOwn() {
+        return set.parts().opening().waits()
+                && set.group().isAlone()
+                && set.known().isEmpty();
+    }
+
+    /** Whether this member began to make a set and died before it was configured: nobody else can be in that one. */
+    private boolean hasBegun(Operation operation) {
+        boolean alone = set.raft().map(raft -> raft.membership().members()).orElse(List.of()).stream()
+                .map(RaftMember::id)
+                .toList()
+                .equals(List.of(set.parts().self()));
+        if (!alone || set.known().isPresent()) {
+            return false;
+        }
+        awaitLeadership(operation); // then all there is in the log is known
+        return set.known().isEmpty();
+    }
+
+    /** Asks everybody in the order of their ids, so that of members that ask at once the first to get one gets all. */
+    private void askForPromises(StoredConfig wanted, Operation operation) {
+        UUID self = set.parts().self();
+        List<UUID> asked = new ArrayList<>();
+        try {
+            for (UUID id : wanted.ids().values().stream().sorted().toList()) {
+                if (id.equals(self)) {
+                    promise.give(self);
+                } else {
+                    set.calls().promise(hostOf(wanted, id), self, true, ReplicaSet.bounded(operation));
+                }
+                asked.add(id);
+            }
+        } catch (CommandException refused) {
+            for (UUID id : asked) {
+                withdraw(wanted, id, operation);
+            }
+            throw refused;
+        }
+    }
+
+    private void withdraw(StoredConfig wanted, UUID id, Operation operation) {
+        UUID self = set.parts().self();
+        if (id.equals(self)) {
+            promise.withdraw(self);
+            return;
+        }
+        try {
+            set.calls().promise(hostOf(wanted, id), self, false, ReplicaSet.bounded(operation));
+        } catch (CommandException unreachable) {
+            LOG.debug("a promise ends by itself", unreachable);
+        }
+    }
+
+    private static String hostOf(StoredConfig wanted, UUID id) {
+        return wanted.member(id).orElseThrow().host();
+    }
+
+    /**
+     * Promises another member to follow it, or is told that it need not.
+     *
+     * @throws CommandException 23 if this member is in a set or one counts on it, 117 if it has promised somebody else
+     */
+    public void promise(UUID maker, boolean give) {
+        if (!give) {
+            promise.withdraw(maker);
+        } else if (set.isFree()) {
+            promise.give(maker);
+        } else {
+            throw ALREADY_INITIALIZED.because(
+                    "This member of %s is already initialized", set.parts().name());
+        }
+    }
+
+    /** A set's leader asks this member, which is in none, for something: it has its address from somewhere. */
+    void countedByASet() {
+        promise.counted();
+    }
+
+    private void checkNew(ReplicaSetConfig config, boolean given) {
+        if (!config.name().equals(set.parts().name())) {
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "Attempting to initiate a replica set with name %s, but command line reports %s; rejecting",
+                    config.name(), set.parts().name());
+        }
+        LoopbackCheck.checkInitial(config);
+        if (given && config.setId().isPresent()) {
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "Omit settings.replicaSetId from replSetInitiate; it is generated automatically");
+        }
+    }
+
+    /** Finds out who the members of a configuration are; those not known yet must be free. */
+    StoredConfig identify(ReplicaSetConfig config, Map<Integer, UUID> before, Operation operation) {
+        Map<Integer, UUID> ids = new HashMap<>();
+        for (ReplicaSetConfig.Member member : config.members()) {
+            UUID id = before.get(member.id());
+            ids.put(member.id(), id != null ? id : identify(member, operation));
+        }
+        if (ids.values().stream().distinct().count() < ids.size()) {
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "two of the hosts are the same member. %s", DuplicateMember.REMEDY);
+        }
+        return new StoredConfig(config, ids);
+    }
+
+    private UUID identify(ReplicaSetConfig.Member member, Operation operation) {
+        if (member.host().equals(set.parts().address().get())) {
+            return set.parts().self();
+        }
+        BsonDocument about;
+        try {
+            about = set.calls().status(member.host(), Optional.empty(), ReplicaSet.bounded(operation));
+        } catch (CommandException failed) {
+            operation.checkAlive();
+            throw NODE_NOT_FOUND.because(
+                    "replica set quorum check failed because not all proposed set members responded affirmatively: %s"
+                            + " failed with %s",
+                    member.host(), failed.getMessage());
+        }
+        UUID id = UUID.fromString(about.getString("id").getValue());
+        if (id.equals(set.parts().self())) {
+            return id;
+        }
+        if (!about.getString("set").getValue().equals(set.parts().name())) {
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "%s belongs to replica set %s, not %s",
+                    member.host(),
+                    about.getString("set").getValue(),
+                    set.parts().name());
+        }
+        set.format().checkJoining(member.host(), about);
+        boolean ours = set.raft()
+                .map(raft -> raft.incarnation().toString())
+                .filter(about.getString("incarnation").getValue()::equals)
+                .isPresent();
+        if (!ours && !about.getBoolean("free").getValue()) {
+            throw CANNOT_INITIALIZE_NODE_WITH_DATA.because(
+                    "'%s' has data already or belongs to a replica set. Start it with an empty data directory"
+                            + " and --replSet %s.",
+                    member.host(), set.parts().name());
+        }
+        return id;
+    }
+
+    /** Changes the configuration, and returns the reply's fields once the group has followed. */
+    public BsonDocument reconfigure(ReplicaSetConfig wanted, boolean force, Operation operation) {
+        if (force && set.raft().isPresent() && set.known().isPresent()) {
+            return new ForcedReconfiguration(set, wanted, operation).run();
+        }
+        reconfigureOnPrimary(wanted, force, operation);
+        return new BsonDocument();
+    }
+
+    void reconfigureOnPrimary(ReplicaSetConfig wanted, boolean force, Operation operation) {
+        change(() -> {
+            if (set.group().leadership().isEmpty()) {
+                throw NOT_WRITABLE_PRIMARY.because("New config can only be accepted by the primary");
+            }
+            awaitPendingChange(operation);
+            readdress(operation);
+            ReplicaSetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
+            ReplicaSetConfig next = checked(present, wanted, force);
+            replace(present, next, force, force ? Set.of() : notRunning(present, next, operation), operation);
+        });
+        set.leadershipPolicy().stepDownIfUnelectable(operation);
+    }
+
+    /** Returns the configuration to store, or throws NewReplicaSetConfigurationIncompatible. */
+    static ReplicaSetConfig checked(ReplicaSetConfig present, ReplicaSetConfig wanted, boolean force) {
+        ReplicaSetConfig next =
+                force ? wanted.with(Math.max(wanted.version(), present.version() + 1), wanted.term()) : wanted;
+        check(present, next, force);
+        LoopbackCheck.checkChange(present, next);
+        return present.electionTimeoutMillis() == 0 ? next.withoutShownElectionTimeout() : next;
+    }
+
+    /** Returns the numbers of the new members that cannot be reached. */
+    private Set<Integer> notRunning(ReplicaSetConfig present, ReplicaSetConfig wanted, Operation operation) {
+        Set<Integer> absent = new HashSet<>();
+        for (ReplicaSetConfig.Member member : wanted.members()) {
+            if (present.member(member.id()).isEmpty()
+                    && present.member(member.host()).isEmpty()) {
+                try {
+                    var _ = set.calls().status(member.host(), Optional.empty(), ReplicaSet.bounded(operation));
+                } catch (CommandException e) {
+                    operation.checkAlive();
+                    if (e.code().kind() == ErrorCode.Kind.FAILOVER || e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                        absent.add(member.id());
+                    }
+                }
+            }
+        }
+        return absent;
+    }
+
+    /**
+     * Stores a configuration and follows it. An absent member gets an ID that no data directory has, so it joins as a
+     * {@link MemberReplacement} when it starts, and is not in the Raft group until then.
+     */
+    private void replace(
+            ReplicaSetConfig present,
+            ReplicaSetConfig wanted,
+            boolean force,
+            Set<Integer> absent,
+            Operation operation) {
+        StoredConfig previous = set.known()
+                .orElseGet(() -> StoredConfig.alone(present, set.parts().self()));
+        Map<Integer, UUID> before = new HashMap<>(previous.ids());
+        before.keySet()
+                .removeIf(id ->
+                        !sameHost(present, wanted, id) && !(force && startsLater(present, wanted, id, operation)));
+        absent.forEach(
+                id -> before.put(id, StoredConfig.placeholder(set.parts().ids().uuid())));
+        StoredConfig next = identify(wanted, before, operation);
+        if (next.member(set.parts().self()).isEmpty()) {
+            throw NODE_NOT_FOUND.because(
+                    "No host described in new configuration with replica set name %s maps to this node. To "
+                            + "remove the primary, run rs.stepDown() first, then remove it on the new primary.",
+                    set.parts().name());
+        }
+        if (!force) {
+            QuorumCheck.run(set, previous, next, operation);
+        }
+        if (set.identity().isMisplaced(operation)
+                && (before.containsValue(set.parts().self()) || set.identity().isDuplicate(operation))) {
+            // This is a copy, not a member whose new address is being configured.
+            set.identity().detach(StoredConfig.alone(present, set.parts().self()), present, operation);
+        }
+        if (set.group().isAlone() && wanted.members().size() > 1) {
+            if (set.known().isEmpty()) {
+                // Before there is a log of several: a member that dies in between knows then that it is in a set.
+                store(StoredConfig.alone(present, set.parts().self()), operation);
+            }
+            grow(operation);
+        }
+        membership.storeAddressesOfRemoved(previous, next, operation);
+        ReplicaSetConfig changed = wanted.with(wanted.version(), set.term())
+                .withSetId(set.config().flatMap(ReplicaSetConfig::setId).orElseGet(this::newSetId));
+        store(new StoredConfig(changed, next.ids()), operation);
+        membership.followChange(previous, next, operation);
+    }
+
+    private ObjectId newSetId() {
+        return set.parts().ids().objectId();
+    }
+
+    /** Whether a member keeps its address, and no other member has moved there. */
+    private boolean sameHost(ReplicaSetConfig present, ReplicaSetConfig wanted, int id) {
+        return wanted.member(id)
+                .filter(member -> present.members().stream()
+                        .filter(other -> set.addressOf(other).equals(member.host()))
+                        .map(ReplicaSetConfig.Member::id)
+                        .toList()
+                        .equals(List.of(id)))
+                .isPresent();
+    }
+
+    /** Whether another member runs at neither its old nor its new address. It then moves with its ID. */
+    private boolean startsLater(ReplicaSetConfig present, ReplicaSetConfig wanted, int id, Operation operation) {
+        return set.self().filter(self -> self.id() != id).isPresent()
+                && wanted.member(id)
+                        .filter(member -> set.monitor()
+                                .probeHost(member.host(), operation)
+                                .isEmpty())
+                        .isPresent()
+                && present.member(id)
+                        .flatMap(member -> set.monitor().probe(member, operation))
+                        .isEmpty();
+    }
+
+    private static void check(ReplicaSetConfig present, ReplicaSetConfig wanted, boolean force) {
+        if (!wanted.name().equals(present.name())) {
+            throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
+                    "Cannot change the replica set name from %s to %s", present.name(), wanted.name());
+        }
+        if (wanted.version() <= present.version()) {
+            throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
+                    "New replica set configuration version must be greater than old, but %d is not greater than %d",
+                    wanted.version(), present.version());
+        }
+        if (wanted.setId().isPresent() && !wanted.setId().equals(present.setId())) {
+            throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
+                    "settings.replicaSetId cannot change from %s to %s; omit it to keep the current value",
+                    present.setId().map(ObjectId::toHexString).orElse("none"),
+                    wanted.setId().get().toHexString());
+        }
+        // New members do not count: the Raft group adds them one at a time, each after its initial sync.
+        long added = voters(wanted).stream()
+                .filter(id ->
+                        !voters(present).contains(id) && present.member(id).isPresent())
+                .count();
+        long removed = voters(present).stream()
+                .filter(id -> !voters(wanted).contains(id))
+                .count();
+        if (!force && added + removed > 1) {
+            throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
+                    "Non force replica set reconfig can only add or remove at most 1 voting member.");
+        }
+    }
+
+    private static List<Integer> voters(ReplicaSetConfig config) {
+        return config.members().stream()
+                .filter(ReplicaSetConfig.Member::votes)
+                .map(ReplicaSetConfig.Member::id)
+                .toList();
+    }
+
+    /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
+    void grow(Operation operation) {
+        grow(0, operation);
+    }
+
+    void grow(long minTerm, Operation operation) {
+        set.parts().engine().files().checkNotFrozen("start replication");
+        ReplicaSetConfig.Member self = set.self().orElseThrow(ReplicaSet::notInitialized);
+        UUID incarnation = set.parts().ids().uuid();
+        set.group().current().close();
+        long term = Math.max(minTerm, set.term());
+        set.parts().data().withRaftLog().moveTo(RaftGroup.firstPosition(incarnation));
+
+        set.group()
+                .become(RaftGroup.createAfter(
+                        term,
+                        ReplicaSet.settings(set.parts(), set.calls()),
+                        incarnation,
+                        membership.raftMember(set.parts().self(), self)));
+        awaitLeadership(operation);
+    }
+
+    /**
+     * Takes part in a group whose leader is about to add this member.
+     *
+     * @param leader who adds it
+     * @param members those there are, for a member that does not vote
+     * @throws CommandException 23 if it is in another set, 117 if it has promised somebody else
+     */
+    public void join(
+            String name, UUID incarnation, UUID leader, Optional<List<RaftMember>> members, Operation operation) {
+        RaftMembership.awaitTurn(changing, operation);
+        try {
+            boolean there = set.raft()
+                    .map(raft -> raft.incarnation().equals(incarnation))
+                    .orElse(false);
+            if (there) {
+                if (set.hasEnded()) {
+                    set.parts().engine().files().checkNotFrozen("rejoin the replica set");
+                    set.group().current().close();
+                    set.joinGroup(RaftGroup.reopen(ReplicaSet.settings(set.parts(), set.calls()), incarnation));
+                }
+                return;
+            }
+            if (!(set.group().current() instanceof NoGroup)
+                    || !name.equals(set.parts().name())) {
+                throw ALREADY_INITIALIZED.because(
+                        "This member of replica set '%s' cannot join '%s'. Start it with that --replSet name and an empty data directory.",
+                        set.parts().name(), name);
+            }
+            promise.check(leader);
+            set.parts().engine().files().checkNotFrozen("rejoin the replica set");
+            set.superseded().discardLog();
+            set.joinGroup(RaftGroup.create(
+                    ReplicaSet.settings(set.parts(), set.calls()), incarnation, members.orElse(List.of())));
+            set.superseded().clear();
+            promise.withdraw(leader);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Continues an unfinished change, and resyncs members that have lost their data. Runs on the primary. */
+    public void followAgain(Operation operation) {
+        Optional<StoredConfig> known = set.known();
+        Optional<StoredConfig> replaced = known.flatMap(present -> MemberReplacement.find(set, present, operation));
+        if (known.isEmpty() || !changing.tryLock()) {
+            return;
+        }
+        try {
+            replaced.ifPresent(next -> {
+                storeIfUnchanged(known.get(), next, operation);
+                set.group().tell(); // This primary's own ID may be among them.
+            });
+            readdress(operation);
+        } finally {
+            changing.unlock();
+        }
+        membership.follow(operation);
+    }
+
+    /** A change whose caller timed out may still commit. It holds the collection's lock until then. */
+    private void awaitPendingChange(Operation operation) {
+        set.parts().data().write(List.of(), List.of(), operation);
+    }
+
+    private void storeIfUnchanged(StoredConfig expected, StoredConfig next, Operation operation) {
+        awaitPendingChange(operation);
+        if (set.known().equals(Optional.of(expected))) {
+            store(next, operation);
+        }
+    }
+
+    void store(StoredConfig next, Operation operation) {
+        var _ = StoredConfig.of(next.toBson()); // No member could start with an invalid one.
+        set.parts().data().write(List.of(next.toBson()), List.of(), operation);
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_009,
+                "Replica set {replicaSet} has configuration version {version}",
+                set.parts().name(),
+                next.config().version());
+        set.calls().lookUp();
+    }
+
+    void awaitLeadership(Operation operation) {
+        while (set.group().leadership().isEmpty()) {
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    /** Stores the new addresses of members that have moved. Runs on the primary. */
+    private void readdress(Operation operation) {
+        Optional<StoredConfig> known = set.known();
+
+        if (known.isEmpty()) {
+            return;
+        }
+        set.announced.discardOutdated(operation);
+        ReplicaSetConfig config = known.get().config();
+        List<ReplicaSetConfig.Member> members = config.members().stream()
+                .map(member -> new ReplicaSetConfig.Member(
+                        member.id(),
+                        set.calls().address(known.get().ids().get(member.id()), member.host()),
+                        member.priority(),
+                        member.votes(),
+                        member.hidden(),
+                        member.tags(),
+                        member.horizons()))
+                .toList();
+        // One member can have taken the address of another, whose new one only a reconfiguration can supply.
+        boolean distinct =
+                members.stream().map(ReplicaSetConfig.Member::host).distinct().count() == members.size();
+        if (distinct && !members.equals(config.members())) {
+            ReplicaSetConfig moved = config.withMembers(members).with(config.version() + 1, set.term());
+            storeIfUnchanged(known.get(), new StoredConfig(moved, known.get().ids()), operation);
+        }
+    }
+
+    /** Waits a while for a change that is under way, such as a step of {@link #followAgain}. */
+    void change(Runnable change) {
+        if (!lock()) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "A replica set reconfiguration is already in progress. Retry when it finishes.");
+        }
+        try {
+            change.run();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private boolean lock() {
+        try {
+            return changing.tryLock(ReplicaSet.ASKS_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

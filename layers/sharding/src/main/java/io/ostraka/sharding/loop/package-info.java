@@ -1,2 +1,0 @@
-/** What background tasks that go round and round have in common. */
-package io.ostraka.sharding.loop;
