@@ -1,7 +1,7 @@
 package io.ostraka.replicaset;
 
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.replication.FlowControl;

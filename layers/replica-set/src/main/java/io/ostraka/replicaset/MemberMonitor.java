@@ -1,9 +1,9 @@
 package io.ostraka.replicaset;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -152,9 +152,9 @@ final class FakeCluster implements AutoCloseable {
     }
 
     byte[] bound(int k) {
-        BsonDocument bound = key.lowestBound();
+        BsonDocument bound = key.bounds().min();
         bound.put(key.fields().getFirst(), new BsonInt32(k));
-        return key.encodeBound(bound);
+        return key.bounds().encode(bound);
     }
 
     private static Chunk chunk(byte[] min, byte[] max, String owner, int major, int minor) {

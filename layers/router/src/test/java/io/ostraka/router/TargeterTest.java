@@ -36,8 +36,9 @@ class TargeterTest {
         List<Chunk> chunks = new ArrayList<>();
         byte[] from = key.lowest();
         for (int i = 0; i <= cuts.length; i++) {
-            byte[] to =
-                    i == cuts.length ? key.highest() : key.encodeBound(key.completeBound(BsonDocument.parse(cuts[i])));
+            byte[] to = i == cuts.length
+                    ? key.highest()
+                    : key.bounds().encode(key.bounds().complete(BsonDocument.parse(cuts[i])));
             chunks.add(new Chunk(new KeyRange(from, to), new ShardId("s" + i), i + 1L));
             from = to;
         }

@@ -122,7 +122,7 @@ final class IndexMaintainer implements AutoCloseable {
         for (CollectionEntry collection : parts.views().catalog().all(CollectionTrait.SEARCHABLE)) {
             int ident = collection.ident();
             Set<SearchIndex> indexes = new LinkedHashSet<>();
-            for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
+            for (SearchIndexSpec spec : collection.parsedOptions().searchIndexes()) {
                 indexes.add(find(ident, spec).orElseGet(() -> new SearchIndex(parts, ident, spec, progress)));
                 serving(ident, spec).ifPresent(indexes::add);
             }

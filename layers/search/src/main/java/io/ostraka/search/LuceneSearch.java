@@ -114,9 +114,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
         while (true) {
             checkAlive.run();
             CompletableFuture<Void> progress = indexes.progress.next();
-            SearchIndexSpec spec = SearchIndexSpec.allIn(
-                            current(routed, parts.views().catalog()).options())
-                    .stream()
+            SearchIndexSpec spec = current(routed, parts.views().catalog()).parsedOptions().searchIndexes().stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> SearchIndexChange.notFound(name, routed.namespace()));
@@ -154,7 +152,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
 
     @Override
     public void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption) {
-        for (SearchIndexSpec spec : SearchIndexSpec.allIn(collection.options())) {
+        for (SearchIndexSpec spec : collection.parsedOptions().searchIndexes()) {
             // A shard that had no chunks can have missed an update, and must not answer with the earlier definition.
             boolean needsLatest = collection
                     .ownership()

@@ -1,7 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.task.Async;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.time.Clock;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

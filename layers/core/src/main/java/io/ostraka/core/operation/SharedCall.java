@@ -2,7 +2,6 @@ package io.ostraka.core.operation;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.Map;

@@ -1,8 +1,6 @@
 package io.ostraka.core.placement;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -13,7 +11,6 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -24,19 +21,14 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
-import org.bson.BsonMaxKey;
-import org.bson.BsonMinKey;
-import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard key's pattern, compiled: from documents and bounds to key bytes. A missing field counts as the field's default,
- * which is null unless the collection was sharded with another ({@code setShardKey}); arrays in or above a key's field are
- * refused. Keys are whole KeyStrings; bounds sort just
- * before all keys with their values, and before all entries of supporting indexes that begin with them.
+ * A shard key pattern, which maps documents to key bytes. A missing field counts as the field's default, which is null unless
+ * {@code setShardKey} has set another. Arrays at or above a key field are rejected. {@link #bounds} encodes chunk bounds.
  */
 public final class ShardKey {
     /** Fields of a key at the most: as many as an index may have. */
@@ -44,20 +36,14 @@ public final class ShardKey {
 
     private static final String LAYOUT_FIELDS = "layoutFields";
 
-    /** Above every KeyString, so that the last chunk holds documents whose key is MaxKey itself. */
-    private static final byte[] HIGHEST = {(byte) 0xFF, (byte) 0xFF};
-
-    /** @param absent what a document without the field is placed by */
-    private record Field(String name, String[] path, boolean hashed, BsonValue absent) {}
-
     private final BsonDocument pattern;
     /** Cached, because a router names the key in the reason for each broadcast. */
     private @Nullable String text;
 
     private final BsonDocument defaults;
     private final List<String> names;
-    private final List<Field> fields;
-    private final byte[] lowest;
+    private final List<ShardKeyField> fields;
+    private final ShardKeyBounds bounds;
     private final HashVersion hashVersion;
 
     private final int layoutFields;
@@ -65,7 +51,7 @@ public final class ShardKey {
     private ShardKey(
             BsonDocument pattern,
             BsonDocument defaults,
-            List<Field> fields,
+            List<ShardKeyField> fields,
             HashVersion hashVersion,
             int layoutFields) {
         this.layoutFields = layoutFields;
@@ -73,48 +59,13 @@ public final class ShardKey {
         this.pattern = pattern;
         this.defaults = defaults;
         this.fields = List.copyOf(fields);
-        this.names = fields.stream().map(Field::name).toList();
-        this.lowest = encode(same(new BsonMinKey())).before();
+        this.names = fields.stream().map(ShardKeyField::name).toList();
+        bounds = new ShardKeyBounds(pattern, this.fields, names);
     }
 
-    /**
-     * Reads a pattern.
-     *
-     * @throws io.ostraka.core.error.CommandException 2 BadValue for anything but {@code {field: 1}} and {@code {field: "hashed"}} fields, at most one hashed, none within another
-     */
+    /** Parses a pattern. Throws BadValue if it is invalid. */
     public static ShardKey parse(BsonDocument pattern) {
-        if (pattern.isEmpty()) {
-            throw BAD_VALUE.because("Shard key pattern is empty; name at least one field, as in {userId: 1}");
-        }
-        if (pattern.size() > MAX_FIELDS) {
-            throw BAD_VALUE.because("Shard key pattern %s has more than %d fields", pattern, MAX_FIELDS);
-        }
-        List<Field> fields = new ArrayList<>();
-        Set<String> seen = new HashSet<>();
-        int hashed = 0;
-        for (var entry : pattern.entrySet()) {
-            String name = entry.getKey();
-            String[] path = name.split("\\.", -1);
-            for (String part : path) {
-                if (part.isEmpty() || part.startsWith("$")) {
-                    throw BAD_VALUE.because(
-                            "Shard key field '%s' is not a valid path: components must not be empty or start with '$'",
-                            name);
-                }
-            }
-            boolean isHashed = entry.getValue().equals(new BsonString("hashed"));
-            boolean isRanged =
-                    entry.getValue().isNumber() && entry.getValue().asNumber().doubleValue() == 1.0;
-            if (!isHashed && !isRanged) {
-                throw BAD_VALUE.because("Shard key %s: each field must be 1 or \"hashed\"; '%s' is not", pattern, name);
-            }
-            if (isHashed && ++hashed > 1) {
-                throw BAD_VALUE.because("Shard key %s: only one field can be hashed", pattern);
-            }
-            refuseCollision(pattern, seen, name);
-            fields.add(new Field(name, path, isHashed, BsonNull.VALUE));
-        }
-        return new ShardKey(pattern, new BsonDocument(), fields, HashVersion.V1, 0);
+        return new ShardKey(pattern, new BsonDocument(), ShardKeyField.parseAll(pattern), HashVersion.V1, 0);
     }
 
     /**
@@ -223,55 +174,10 @@ public final class ShardKey {
      *     count as something no key holds
      */
     public ShardKey withDefaults(BsonDocument values) {
-        for (var entry : values.entrySet()) {
-            String name = entry.getKey();
-            if (!fields().contains(name)) {
-                throw INVALID_OPTIONS.because(
-                        "Cannot set a default for '%s': it is not a field of shard key %s", name, pattern);
-            }
-            if (name.equals("_id")) {
-                throw INVALID_OPTIONS.because("Cannot set a default for '_id': every document has this field");
-            }
-            BsonType type = entry.getValue().getBsonType();
-            if (isImpossible(type) || type == BsonType.REGULAR_EXPRESSION || type == BsonType.NULL) {
-                throw INVALID_OPTIONS.because(
-                        "The default for '%s' cannot be of type %s%s",
-                        name, type, type == BsonType.NULL ? ": a missing field counts as null without a default" : "");
-            }
-        }
-        List<Field> defaulted = new ArrayList<>();
-        for (Field field : fields) {
-            defaulted.add(new Field(field.name, field.path, field.hashed, values.get(field.name, BsonNull.VALUE)));
-        }
+        values.forEach((name, value) -> ShardKeyField.checkDefault(name, value, pattern));
+        List<ShardKeyField> defaulted =
+                fields.stream().map(field -> field.withDefault(values)).toList();
         return new ShardKey(pattern, values, defaulted, hashVersion, layoutFields);
-    }
-
-    /** A document and a field in it cannot both be of the key: no bound could be written down as a document. */
-    private static void refuseCollision(BsonDocument pattern, Set<String> seen, String name) {
-        for (String other : seen) {
-            if (name.startsWith(other + ".") || other.startsWith(name + ".")) {
-                throw BAD_VALUE.because(
-                        "Shard key %s has a path collision between '%s' and '%s'; specify only one of them",
-                        pattern, other, name);
-            }
-        }
-        boolean ignored = seen.add(name);
-    }
-
-    private List<BsonValue> same(BsonValue value) {
-        List<BsonValue> values = new ArrayList<>();
-        for (int i = 0; i < fields.size(); i++) {
-            values.add(value);
-        }
-        return values;
-    }
-
-    private static KeyStringBuilder encode(List<BsonValue> values) {
-        KeyStringBuilder builder = KeyString.builder();
-        for (BsonValue value : values) {
-            builder.add(value, false);
-        }
-        return builder;
     }
 
     /** The pattern as given. Not to be changed. */
@@ -295,39 +201,25 @@ public final class ShardKey {
 
     /** Whether the field at a place is hashed. */
     public boolean isHashed(int place) {
-        return fields.get(place).hashed;
+        return fields.get(place).hashed();
     }
 
     public boolean hasHashed() {
-        return fields.stream().anyMatch(Field::hashed);
+        return fields.stream().anyMatch(ShardKeyField::hashed);
+    }
+
+    public ShardKeyBounds bounds() {
+        return bounds;
     }
 
     /** The lower end of the first chunk. Not to be written to. */
     public byte[] lowest() {
-        return lowest;
+        return bounds.lowest();
     }
 
     /** The upper end of the last chunk, above every key. Not to be written to. */
     public byte[] highest() {
-        return HIGHEST;
-    }
-
-    /** {@code {a: MinKey, b: MinKey}}. */
-    public BsonDocument lowestBound() {
-        return bound(same(new BsonMinKey()));
-    }
-
-    /** {@code {a: MaxKey, b: MaxKey}}. */
-    public BsonDocument highestBound() {
-        return bound(same(new BsonMaxKey()));
-    }
-
-    private BsonDocument bound(List<BsonValue> values) {
-        BsonDocument bound = new BsonDocument();
-        for (int i = 0; i < values.size(); i++) {
-            bound.put(fields.get(i).name, values.get(i));
-        }
-        return bound;
+        return ShardKeyBounds.HIGHEST;
     }
 
     /**
@@ -350,13 +242,13 @@ public final class ShardKey {
 
     private KeyString typedKeyOf(RawDocument document, boolean stored, boolean byBytes) {
         KeyStringBuilder key = KeyString.builder();
-        for (Field field : fields) {
-            RawCursor value = cursorAt(document, field, stored);
+        for (ShardKeyField field : fields) {
+            RawCursor value = field.find(document, pattern, stored);
             if (value == null) {
-                key.add(hash(field, field.absent), false);
+                key.add(hash(field, field.absent()), false);
             } else if (!byBytes) {
                 key.add(hash(field, value.value()), false);
-            } else if (field.hashed) {
+            } else if (field.hashed()) {
                 key.addLong(HashedValue.of(value, hashVersion), false);
             } else {
                 key.add(value, false);
@@ -376,8 +268,8 @@ public final class ShardKey {
         if (placesByBytes()) {
             return Optional.empty();
         }
-        for (Field field : fields) {
-            RawCursor value = cursorAt(document, field, /* stored= */ true);
+        for (ShardKeyField field : fields) {
+            RawCursor value = field.find(document, pattern, /* stored= */ true);
             if (value != null
                     && !value.isNumber()
                     && value.type() != BsonType.OBJECT_ID
@@ -390,7 +282,7 @@ public final class ShardKey {
 
     /** The key's values in a document, hashed where the field is: what a chunk's bounds are made of. */
     public BsonDocument boundOf(RawDocument document) {
-        return bound(valuesIn(document, /* stored= */ false));
+        return bounds.of(valuesIn(document, /* stored= */ false));
     }
 
     /**
@@ -404,48 +296,26 @@ public final class ShardKey {
 
     /** The values of {@link #keyOfStored} as a bound. */
     public BsonDocument boundOfStored(RawDocument document) {
-        return bound(valuesIn(document, /* stored= */ true));
+        return bounds.of(valuesIn(document, /* stored= */ true));
     }
 
     private List<BsonValue> valuesIn(RawDocument document, boolean stored) {
         List<BsonValue> values = new ArrayList<>(fields.size());
-        for (Field field : fields) {
-            RawCursor value = field.hashed ? cursorAt(document, field, stored) : null;
+        for (ShardKeyField field : fields) {
+            RawCursor value = field.hashed() ? field.find(document, pattern, stored) : null;
             values.add(value == null ? hash(field, at(document, field, stored)) : new BsonInt64(hash(value)));
         }
         return values;
     }
 
-    private BsonValue hash(Field field, BsonValue value) {
+    private BsonValue hash(ShardKeyField field, BsonValue value) {
         BsonValue placed = placesByBytes() ? value : RawValues.withValidText(value);
-        return field.hashed ? new BsonInt64(HashedValue.of(placed, hashVersion)) : placed;
+        return field.hashed() ? new BsonInt64(HashedValue.of(placed, hashVersion)) : placed;
     }
 
-    private BsonValue at(RawDocument document, Field field, boolean stored) {
-        RawCursor value = cursorAt(document, field, stored);
-        return value == null ? field.absent : value.value();
-    }
-
-    private @Nullable RawCursor cursorAt(RawDocument document, Field field, boolean stored) {
-        RawDocument in = document;
-        for (int i = 0; ; i++) {
-            RawCursor cursor = in.find(field.path[i]);
-            if (cursor == null) {
-                return null;
-            }
-            if (cursor.isArray() && !stored) {
-                throw SHARD_KEY_NOT_FOUND.because(
-                        "Shard key cannot contain array values or array descendants: field '%s' of key %s",
-                        field.name, pattern);
-            }
-            if (i == field.path.length - 1) {
-                return cursor.isArray() ? null : cursor;
-            }
-            if (!cursor.isDocument() && !cursor.isArray()) {
-                return null;
-            }
-            in = cursor.document();
-        }
+    private BsonValue at(RawDocument document, ShardKeyField field, boolean stored) {
+        RawCursor value = field.find(document, pattern, stored);
+        return value == null ? field.absent() : value.value();
     }
 
     /**
@@ -454,12 +324,12 @@ public final class ShardKey {
      * @param values as a user names them, in the pattern's order; fewer than the key has make a prefix
      */
     public byte[] before(List<BsonValue> values) {
-        return encode(hashed(values)).before();
+        return ShardKeyBounds.keyString(hashed(values)).before();
     }
 
     /** After all keys that begin with these values, and before every greater one; see {@link #before}. */
     public byte[] after(List<BsonValue> values) {
-        return encode(hashed(values)).after();
+        return ShardKeyBounds.keyString(hashed(values)).after();
     }
 
     private List<BsonValue> hashed(List<BsonValue> values) {
@@ -471,82 +341,6 @@ public final class ShardKey {
     }
 
     /**
-     * The bytes of a chunk's bound: values as {@code config.chunks} holds them, hashed fields as hashes.
-     *
-     * @param bound all fields of the key in order
-     * @throws io.ostraka.core.error.CommandException 2 BadValue if the fields are not those of the key
-     */
-    public byte[] encodeBound(BsonDocument bound) {
-        if (!new ArrayList<>(bound.keySet()).equals(fields())) {
-            throw BAD_VALUE.because("Bound %s does not have exactly the fields of shard key %s", bound, pattern);
-        }
-        boolean top = bound.values().stream().allMatch(value -> value.getBsonType() == BsonType.MAX_KEY);
-        return top ? HIGHEST : encode(new ArrayList<>(bound.values())).before();
-    }
-
-    /**
-     * A user's bound made whole: a prefix gets MinKey for the rest.
-     *
-     * @throws io.ostraka.core.error.CommandException 2 BadValue if it is no prefix of the key, a value no key holds, as an array, or a hashed value is no long
-     */
-    public BsonDocument completeBound(BsonDocument prefix) {
-        List<String> names = new ArrayList<>(prefix.keySet());
-        if (names.isEmpty() || names.size() > fields.size() || !names.equals(fields().subList(0, names.size()))) {
-            throw BAD_VALUE.because("Bound %s is not a prefix of shard key %s", prefix, pattern);
-        }
-        for (var entry : prefix.entrySet()) {
-            refuseImpossible(entry.getKey(), entry.getValue().getBsonType());
-        }
-        BsonDocument whole = extendBound(prefix);
-        for (int i = 0; i < fields.size(); i++) {
-            BsonType type = whole.get(fields.get(i).name).getBsonType();
-            if (fields.get(i).hashed
-                    && type != BsonType.INT64
-                    && type != BsonType.MIN_KEY
-                    && type != BsonType.MAX_KEY) {
-                throw BAD_VALUE.because(
-                        "Field '%s' is hashed: its bound must be a NumberLong, MinKey or MaxKey", fields.get(i).name);
-            }
-        }
-        return whole;
-    }
-
-    /** Extends a stored bound to all fields. It is not validated, because a split can take any document's values. */
-    public BsonDocument extendBound(BsonDocument prefix) {
-        if (prefix.values().stream().allMatch(value -> value.getBsonType() == BsonType.MAX_KEY)) {
-            return highestBound();
-        }
-        BsonDocument whole = lowestBound();
-        whole.putAll(prefix);
-        return whole;
-    }
-
-    /** Extends an encoded lower bound from before a refinement with MinKey for each added field. */
-    public byte[] extendLowerBound(byte[] bound) {
-        int end = 0;
-        int rest = 0;
-        while (end < bound.length - 1 && rest < lowest.length - 1) {
-            end = KeyString.valueEnd(bound, end, false);
-            rest = KeyString.valueEnd(lowest, rest, false);
-        }
-        return ByteBuffer.allocate(end + lowest.length - rest)
-                .put(bound, 0, end)
-                .put(lowest, rest, lowest.length - rest)
-                .array();
-    }
-
-    /** Types that no document's key holds: a range or a search that names them is a mistake. */
-    private void refuseImpossible(String field, BsonType type) {
-        if (isImpossible(type)) {
-            throw BAD_VALUE.because("Field '%s' of shard key %s cannot hold a value of type %s", field, pattern, type);
-        }
-    }
-
-    private static boolean isImpossible(BsonType type) {
-        return type == BsonType.ARRAY || type == BsonType.UNDEFINED;
-    }
-
-    /**
      * The key's bytes from a user's {@code find} document, if it has a value for every field. Dotted names may be
      * written dotted or nested.
      *
@@ -554,37 +348,23 @@ public final class ShardKey {
      */
     public Optional<byte[]> keyOfFind(RawDocument find) {
         List<BsonValue> values = new ArrayList<>();
-        for (Field field : fields) {
-            RawCursor whole = find.find(field.name);
+        for (ShardKeyField field : fields) {
+            RawCursor whole = find.find(field.name());
             if (whole != null) {
-                refuseImpossible(field.name, whole.value().getBsonType());
+                field.checkPossible(whole.value(), pattern);
                 values.add(hash(field, whole.value()));
-            } else if (holds(find, field)) {
+            } else if (field.isIn(find)) {
                 values.add(hash(field, at(find, field, /* stored= */ false)));
             } else {
                 return Optional.empty();
             }
         }
-        return Optional.of(encode(values).build().bytes());
-    }
-
-    private static boolean holds(RawDocument document, Field field) {
-        RawDocument in = document;
-        for (int i = 0; i < field.path.length; i++) {
-            RawCursor cursor = in.find(field.path[i]);
-            if (cursor == null || i < field.path.length - 1 && !cursor.isDocument()) {
-                return false;
-            }
-            if (i < field.path.length - 1) {
-                in = cursor.document();
-            }
-        }
-        return true;
+        return Optional.of(ShardKeyBounds.keyString(values).build().bytes());
     }
 
     /** Whether documents of one {@code _id} have one key. */
     public boolean isOfId() {
-        return fields.stream().allMatch(field -> field.path[0].equals("_id"));
+        return fields.stream().allMatch(field -> field.path().getFirst().equals("_id"));
     }
 
     /** Whether an index of this pattern begins with the key: same fields, order and kinds. */
@@ -597,11 +377,11 @@ public final class ShardKey {
             if (i == fields.size()) {
                 break;
             }
-            Field field = fields.get(i++);
+            ShardKeyField field = fields.get(i++);
             boolean hashed = entry.getValue().equals(new BsonString("hashed"));
             boolean ascending =
                     entry.getValue().isNumber() && entry.getValue().asNumber().doubleValue() > 0;
-            if (!entry.getKey().equals(field.name) || hashed != field.hashed || !hashed && !ascending) {
+            if (!entry.getKey().equals(field.name()) || hashed != field.hashed() || !hashed && !ascending) {
                 return false;
             }
         }
@@ -617,14 +397,14 @@ public final class ShardKey {
                 && fields().equals(that.fields())
                 && defaults.equals(that.defaults)
                 && fields.stream()
-                        .map(Field::hashed)
+                        .map(ShardKeyField::hashed)
                         .toList()
-                        .equals(that.fields.stream().map(Field::hashed).toList());
+                        .equals(that.fields.stream().map(ShardKeyField::hashed).toList());
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(lowest) + fields().hashCode() + defaults.hashCode();
+        return Arrays.hashCode(lowest()) + fields().hashCode() + defaults.hashCode();
     }
 
     @Override
@@ -637,20 +417,6 @@ public final class ShardKey {
         return known;
     }
 
-    /**
-     * Returns the keys of {@code other} whose first value occurs in a range of this key. The first fields must
-     * {@linkplain #placesAlike place values alike}.
-     */
-    public KeyRange firstValuesIn(KeyRange range, ShardKey other) {
-        byte[] rest = afterFirstValue(other.lowest);
-        byte[] max = Arrays.equals(range.max(), HIGHEST)
-                ? HIGHEST
-                : withRest(
-                        range.max(),
-                        Arrays.equals(afterFirstValue(range.max()), afterFirstValue(lowest)) ? rest : HIGHEST);
-        return new KeyRange(withRest(range.min(), rest), max);
-    }
-
     /** Whether equal values of the first {@code count} fields of both keys are encoded alike. */
     public boolean placesAlike(ShardKey other, int count) {
         return count <= Math.min(size(), other.size())
@@ -659,14 +425,5 @@ public final class ShardKey {
                 && IntStream.range(0, count)
                         .allMatch(i -> isHashed(i) == other.isHashed(i)
                                 && (!isHashed(i) || hashVersion.forIndex() == other.hashVersion.forIndex()));
-    }
-
-    private static byte[] afterFirstValue(byte[] key) {
-        return Arrays.copyOfRange(key, KeyString.valueEnd(key, 0, false), key.length);
-    }
-
-    private static byte[] withRest(byte[] key, byte[] rest) {
-        int end = KeyString.valueEnd(key, 0, false);
-        return ByteBuffer.allocate(end + rest.length).put(key, 0, end).put(rest).array();
     }
 }

@@ -33,7 +33,7 @@ class RoutingTableTest {
     }
 
     private static byte[] bound(int value) {
-        return KEY.encodeBound(BsonDocument.parse("{k: " + value + "}"));
+        return KEY.bounds().encode(BsonDocument.parse("{k: " + value + "}"));
     }
 
     private static Chunk chunk(byte[] min, byte[] max, String owner, int major, int minor) {

@@ -34,11 +34,11 @@ public record Zoning(String field, List<Zone> zones, Set<String> collections, bo
     /** A value, its share of the data and the number of shards that it gets. */
     public record Zone(String name, double dataShare, int shards) {
         public BsonDocument min(ShardKey key) {
-            return key.lowestBound().clone().append(key.fields().getFirst(), new BsonString(name));
+            return key.bounds().min().clone().append(key.fields().getFirst(), new BsonString(name));
         }
 
         public BsonDocument max(ShardKey key) {
-            return key.highestBound().clone().append(key.fields().getFirst(), new BsonString(name));
+            return key.bounds().max().clone().append(key.fields().getFirst(), new BsonString(name));
         }
     }
 

@@ -95,8 +95,8 @@ final class SimulatedCollection {
     }
 
     void pin(PinnedRange range) {
-        byte[] min = key.encodeBound(range.min());
-        byte[] max = key.encodeBound(range.max());
+        byte[] min = key.bounds().encode(range.min());
+        byte[] max = key.bounds().encode(range.max());
         splitAtBound(min);
         splitAtBound(max);
         for (ChunkState chunk : chunks.subMap(min, max).values()) {
@@ -153,7 +153,7 @@ final class SimulatedCollection {
 
     private void splitAt(ChunkState chunk, List<Integer> points) {
         for (int document : points.reversed()) {
-            byte[] min = key.encodeBound(boundOf(document));
+            byte[] min = key.bounds().encode(boundOf(document));
             if (!Arrays.equals(min, key.highest())) {
                 ChunkState part =
                         new ChunkState(min, keys.firstRank(keys.groupOf(document)), chunk.endRank, chunk.shard);

@@ -29,7 +29,7 @@ public record Buckets(CollectionEntry series) {
     }
 
     public TimeSeries layout() {
-        return TimeSeries.of(series.options().getDocument("timeseries"));
+        return series.parsedOptions().timeSeries();
     }
 
     /**

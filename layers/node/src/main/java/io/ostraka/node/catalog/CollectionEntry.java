@@ -30,7 +30,7 @@ import org.bson.BsonString;
  * @param ident where its records are; indexes have idents of their own
  * @param namespace its name now
  * @param uuid its identity, kept over a rename
- * @param options as given to {@code create}, shown by {@code listCollections}; not to be changed
+ * @param parsedOptions as given to {@code create}, and shown by {@code listCollections}
  * @param preImages whether oplog rows hold the document before because of a move
  * @param indexes the one on {@code _id} first
  * @param ownership what this shard owns of it; empty for a collection that is wholly here
@@ -40,7 +40,7 @@ public record CollectionEntry(
         int ident,
         Namespace namespace,
         UUID uuid,
-        BsonDocument options,
+        StoredOptions parsedOptions,
         boolean preImages,
         List<IndexEntry> indexes,
         Optional<Ownership> ownership,
@@ -82,9 +82,14 @@ public record CollectionEntry(
 
     public CollectionEntry {
         Check.that(ident > 0, "an ident is positive");
-        indexes = named(options, indexes).stream()
+        indexes = named(parsedOptions.document(), indexes).stream()
                 .map(index -> index.within(ident, order))
                 .toList();
+    }
+
+    @Override
+    public BsonDocument options() {
+        return parsedOptions.document();
     }
 
     /** Returns the ID under which a new document is stored. */
@@ -101,7 +106,7 @@ public record CollectionEntry(
 
     /** Changes the order of a collection that has no records. */
     public CollectionEntry withOrder(Optional<RecordOrder> next) {
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, indexes, ownership, next);
+        return new CollectionEntry(ident, namespace, uuid, parsedOptions, preImages, indexes, ownership, next);
     }
 
     /** The index on {@code _id} of a clustered collection has the name that its options give: hints and changes name it so. */
@@ -123,7 +128,7 @@ public record CollectionEntry(
                 ident,
                 namespace,
                 uuid,
-                options,
+                new StoredOptions(options),
                 false,
                 List.of(IndexEntry.ofId(idIndex, collation(options))),
                 Optional.empty(),
@@ -132,15 +137,9 @@ public record CollectionEntry(
 
     /** The field by whose times documents expire, if they do by the collection's own options. */
     public Optional<String> expiresBy() {
-        if (!options.containsKey("expireAfterSeconds")) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                isTimeSeries()
-                        ? options.getDocument("timeseries")
-                                .getString("timeField")
-                                .getValue()
-                        : "_id");
+        return options().containsKey("expireAfterSeconds")
+                ? Optional.of(isTimeSeries() ? parsedOptions.timeSeries().timeField() : "_id")
+                : Optional.empty();
     }
 
     /**
@@ -161,7 +160,7 @@ public record CollectionEntry(
 
     /** Whether change streams are to be shown documents as they were before. */
     public boolean showsPreImages() {
-        return options.containsKey(PRE_IMAGES);
+        return options().containsKey(PRE_IMAGES);
     }
 
     private static Collation collation(BsonDocument options) {
@@ -169,23 +168,24 @@ public record CollectionEntry(
     }
 
     CollectionEntry with(Namespace next) {
-        return new CollectionEntry(ident, next, uuid, options, preImages, indexes, ownership, order);
+        return new CollectionEntry(ident, next, uuid, parsedOptions, preImages, indexes, ownership, order);
     }
 
     CollectionEntry withUuid(UUID next) {
-        return new CollectionEntry(ident, namespace, next, options, preImages, indexes, ownership, order);
+        return new CollectionEntry(ident, namespace, next, parsedOptions, preImages, indexes, ownership, order);
     }
 
     CollectionEntry withOptions(BsonDocument next) {
-        return new CollectionEntry(ident, namespace, uuid, next, preImages, indexes, ownership, order);
+        return new CollectionEntry(
+                ident, namespace, uuid, new StoredOptions(next), preImages, indexes, ownership, order);
     }
 
     CollectionEntry withPreImages(boolean next) {
-        return new CollectionEntry(ident, namespace, uuid, options, next, indexes, ownership, order);
+        return new CollectionEntry(ident, namespace, uuid, parsedOptions, next, indexes, ownership, order);
     }
 
     public CollectionEntry withOwnership(Optional<Ownership> next) {
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, indexes, next, order);
+        return new CollectionEntry(ident, namespace, uuid, parsedOptions, preImages, indexes, next, order);
     }
 
     /** With an index put in the place of the one of its ident, or added. */
@@ -201,13 +201,13 @@ public record CollectionEntry(
                             : next.size(),
                     index);
         }
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership, order);
+        return new CollectionEntry(ident, namespace, uuid, parsedOptions, preImages, next, ownership, order);
     }
 
     CollectionEntry withoutIndex(int indexIdent) {
         List<IndexEntry> next = new ArrayList<>(indexes);
         next.removeIf(each -> each.ident() == indexIdent);
-        return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership, order);
+        return new CollectionEntry(ident, namespace, uuid, parsedOptions, preImages, next, ownership, order);
     }
 
     /** The greatest of its idents. */
@@ -227,7 +227,7 @@ public record CollectionEntry(
         BsonDocument stored = new BsonDocument("ident", new BsonInt64(ident))
                 .append("ns", new BsonString(namespace.toString()))
                 .append("uuid", uuidValue())
-                .append("options", options)
+                .append("options", options())
                 .append("preImages", BsonBoolean.valueOf(preImages))
                 .append("indexes", all);
         ownership.ifPresent(owned -> stored.append("ownership", owned.toBson()));
@@ -243,7 +243,7 @@ public record CollectionEntry(
                 (int) stored.getInt64("ident").getValue(),
                 Namespace.parse(stored.getString("ns").getValue()),
                 new UUID(uuid.getLong(), uuid.getLong()),
-                stored.getDocument("options"),
+                new StoredOptions(stored.getDocument("options")),
                 stored.getBoolean("preImages").getValue(),
                 indexes,
                 Optional.ofNullable(stored.get("ownership")).map(owned -> Ownership.of(owned.asDocument())),

@@ -32,6 +32,10 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
 
     BsonDocument options();
 
+    default StoredOptions parsedOptions() {
+        return new StoredOptions(options());
+    }
+
     List<IndexEntry> indexes();
 
     Optional<Ownership> ownership();
@@ -61,7 +65,7 @@ public sealed interface ReadableCollection permits CollectionEntry, VirtualColle
 
     /** The limits of a capped collection. */
     default Optional<CollectionEntry.Capped> capped() {
-        return CollectionEntry.Capped.of(options());
+        return parsedOptions().capped();
     }
 
     default boolean isTimeSeries() {

@@ -35,7 +35,7 @@ public record RecordOrder(ShardKey key, Kind kind) {
 
     /** Returns an order of a time series. */
     public static RecordOrder ofSeries(ReadableCollection collection, Kind kind) {
-        TimeSeries layout = TimeSeries.of(collection.options().getDocument("timeseries"));
+        TimeSeries layout = collection.parsedOptions().timeSeries();
         BsonDocument pattern = new BsonDocument();
         layout.metaField().ifPresent(field -> pattern.put(field, new BsonInt32(1)));
         return new RecordOrder(ShardKey.parse(pattern.append(layout.timeField(), new BsonInt32(1))), kind);

@@ -1,9 +1,9 @@
 package io.ostraka.node.collection;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.write.PrimaryState;
 import java.util.function.Consumer;

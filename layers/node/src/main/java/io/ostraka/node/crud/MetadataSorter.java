@@ -133,7 +133,7 @@ public final class MetadataSorter {
 
     private List<CollectionEntry> series() {
         return views.catalog().all(CollectionTrait.TIME_SERIES).stream()
-                .filter(entry -> entry.options().getDocument("timeseries").containsKey("metaField"))
+                .filter(entry -> entry.parsedOptions().timeSeries().metaField().isPresent())
                 .toList();
     }
 

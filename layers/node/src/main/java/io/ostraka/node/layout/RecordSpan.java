@@ -45,7 +45,7 @@ public final class RecordSpan {
             return Optional.empty();
         }
         byte[] min = truncate(range.min(), fields);
-        if (!Arrays.equals(key.extendLowerBound(min), key.extendLowerBound(range.min()))) {
+        if (!Arrays.equals(key.bounds().extendLower(min), key.bounds().extendLower(range.min()))) {
             min = KeyString.after(Arrays.copyOf(min, min.length - 1));
         }
         byte[] max = Arrays.equals(range.max(), key.highest()) ? range.max() : truncate(range.max(), fields);

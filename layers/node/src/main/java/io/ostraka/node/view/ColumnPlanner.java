@@ -60,7 +60,7 @@ final class ColumnPlanner {
         this.selection = selection;
         this.rest = rest;
         query = selection.queryOn(collection);
-        layout = TimeSeries.of(collection.options().getDocument("timeseries"));
+        layout = collection.parsedOptions().timeSeries();
         group = rest.stages().stream()
                 .findFirst()
                 .filter(Stage.Group.class::isInstance)

@@ -36,7 +36,6 @@ import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import io.ostraka.query.sort.SortPattern;
-import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.SeriesCursor;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -70,7 +69,8 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
             return query;
         }
         FindQuery resolved = TimeIndexHint.resolve(query, collection);
-        if (!(collection.options().getDocument("timeseries").get("metaField") instanceof BsonString meta)) {
+        String meta = collection.parsedOptions().timeSeries().metaField().orElse(null);
+        if (meta == null) {
             return resolved;
         }
         List<String> key =
@@ -83,8 +83,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         return (unusable ? query.unhinted() : resolved)
                 .filtered(MetadataFilter.widen(
                         query.filter(),
-                        path -> isWithin(path, meta.getValue())
-                                && key.stream().noneMatch(field -> isWithin(path, field))));
+                        path -> isWithin(path, meta) && key.stream().noneMatch(field -> isWithin(path, field))));
     }
 
     static boolean isHinted(IndexDefinition index, RawDocument hint) {
@@ -168,7 +167,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** Scans whole measurements of a collection in series order, orphans included, from a bound between record IDs. */
     public SeriesScan scanSeries(View view, ReadableCollection series, byte[] from) {
         ColumnQuery scan = new ColumnQuery(
-                TimeSeries.of(series.options().getDocument("timeseries")),
+                series.parsedOptions().timeSeries(),
                 queryOn(series).filter(),
                 Optional.empty(),
                 List.of(new IndexKeyRange(from, KeyString.builder().after())),

@@ -102,11 +102,7 @@ public final class Validators {
         if (!collection.isTimeSeries()) {
             return;
         }
-        String field = collection
-                .options()
-                .getDocument("timeseries")
-                .getString("timeField")
-                .getValue();
+        String field = collection.parsedOptions().timeSeries().timeField();
         RawCursor time = document.find(field);
         if (time == null || time.type() != BsonType.DATE_TIME) {
             throw BAD_VALUE.because("'%s' must be present and contain a valid BSON UTC datetime value", field);
@@ -114,7 +110,7 @@ public final class Validators {
     }
 
     private boolean isAsked(CollectionEntry collection) {
-        return asked && collection.options().containsKey("validator") && !is(collection, "validationLevel", "off");
+        return asked && collection.parsedOptions().activeValidator().isPresent();
     }
 
     private static boolean is(CollectionEntry collection, String option, String value) {

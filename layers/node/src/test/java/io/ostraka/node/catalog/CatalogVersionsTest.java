@@ -18,7 +18,7 @@ class CatalogVersionsTest {
                 ident,
                 name,
                 new UUID(0, ident),
-                new BsonDocument(),
+                new StoredOptions(new BsonDocument()),
                 false,
                 List.of(),
                 Optional.empty(),

@@ -155,7 +155,7 @@ class StoredCollectionTest {
     }
 
     private static byte[] bound(int key) {
-        return KEY.encodeBound(new BsonDocument("k", new BsonInt32(key)));
+        return KEY.bounds().encode(new BsonDocument("k", new BsonInt32(key)));
     }
 
     /** Reads in steps of random length, each with a new cursor. */

@@ -69,7 +69,7 @@ class OrphanPurgeTest {
     }
 
     private static byte[] bound(String json) {
-        return KEY.encodeBound(KEY.completeBound(BsonDocument.parse(json)));
+        return KEY.bounds().encode(KEY.bounds().complete(BsonDocument.parse(json)));
     }
 
     /** Stores 100 documents, ten for each value of x, and gives 70 away. */

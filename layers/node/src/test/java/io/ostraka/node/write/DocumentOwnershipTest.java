@@ -10,6 +10,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.StoredOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -27,7 +28,7 @@ class DocumentOwnershipTest {
             1,
             new Namespace("d", "c"),
             new UUID(1, 1),
-            new BsonDocument(),
+            new StoredOptions(new BsonDocument()),
             false,
             List.of(),
             Optional.empty(),

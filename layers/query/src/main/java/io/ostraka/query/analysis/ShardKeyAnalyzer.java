@@ -109,7 +109,7 @@ public final class ShardKeyAnalyzer {
     private List<byte[]> splitPoints() {
         Map<byte[], Integer> counts = new TreeMap<>(Arrays::compareUnsigned);
         sample((double) SPLIT_SAMPLE / summary.documents(), 2L * SPLIT_SAMPLE, document -> {
-            byte[] bound = key.encodeBound(key.boundOf(document));
+            byte[] bound = key.bounds().encode(key.boundOf(document));
             counts.merge(Arrays.copyOf(bound, Math.min(bound.length, MAX_SPLIT_KEY_BYTES)), 1, Integer::sum);
         });
         if (counts.size() < RANGES) {

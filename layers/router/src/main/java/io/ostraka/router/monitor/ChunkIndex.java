@@ -68,7 +68,7 @@ final class ChunkIndex {
     /** Fetches the lower bounds at these positions. Throws ConflictingOperationInProgress if a chunk has changed. */
     IntFunction<BsonDocument> fetchBounds(Collection<Integer> positions, ClusterProbe probe) {
         Map<Integer, BsonDocument> bounds =
-                new HashMap<>(Map.of(chunks.size(), table.key().highestBound()));
+                new HashMap<>(Map.of(chunks.size(), table.key().bounds().max()));
         Set<Long> versions = positions.stream()
                 .filter(position -> position < chunks.size())
                 .map(position -> chunks.get(position).version())
@@ -77,7 +77,8 @@ final class ChunkIndex {
             BsonDocument min = chunk.getDocument("min");
             if (List.copyOf(min.keySet()).equals(table.key().fields())) {
                 bounds.put(
-                        Collections.binarySearch(lowerBounds, table.key().encodeBound(min), Arrays::compareUnsigned),
+                        Collections.binarySearch(
+                                lowerBounds, table.key().bounds().encode(min), Arrays::compareUnsigned),
                         min);
             }
         }

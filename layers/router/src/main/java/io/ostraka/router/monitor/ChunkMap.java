@@ -135,10 +135,10 @@ final class ChunkMap {
 
     /** Describes a range by the chunks that it overlaps. */
     private Document locate(BsonDocument stored) {
-        BsonDocument min = table.key().extendBound(stored.getDocument("min"));
-        BsonDocument max = table.key().extendBound(stored.getDocument("max"));
-        byte[] end = table.key().encodeBound(max);
-        int first = index.positionOf(table.key().encodeBound(min));
+        BsonDocument min = table.key().bounds().extend(stored.getDocument("min"));
+        BsonDocument max = table.key().bounds().extend(stored.getDocument("max"));
+        byte[] end = table.key().bounds().encode(max);
+        int first = index.positionOf(table.key().bounds().encode(min));
         int last = index.positionOf(end);
         return range(min, max)
                 .append("position", first)

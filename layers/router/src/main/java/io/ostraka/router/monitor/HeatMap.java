@@ -66,16 +66,18 @@ final class HeatMap {
     HeatMap(ClusterProbe probe, RoutingTable table, Request request) {
         long seconds = request.seconds;
         ShardKey key = table.key();
-        lowest = request.min.map(RawDocument::toBson).orElse(key.lowestBound());
-        highest = request.max.map(RawDocument::toBson).orElse(key.highestBound());
+        lowest = request.min.map(RawDocument::toBson).orElse(key.bounds().min());
+        highest = request.max.map(RawDocument::toBson).orElse(key.bounds().max());
         if (!Stream.of(lowest, highest)
                         .allMatch(bound -> List.copyOf(bound.keySet()).equals(key.fields()))
-                || Arrays.compareUnsigned(key.encodeBound(lowest), key.encodeBound(highest)) >= 0) {
+                || Arrays.compareUnsigned(
+                                key.bounds().encode(lowest), key.bounds().encode(highest))
+                        >= 0) {
             throw ErrorCode.BAD_VALUE.because(
                     "keyHeatMap: min and max must have the fields of the shard key %s, and min must be less than max",
                     key);
         }
-        selected = new KeyRange(key.encodeBound(lowest), key.encodeBound(highest));
+        selected = new KeyRange(key.bounds().encode(lowest), key.bounds().encode(highest));
         this.probe = probe;
         index = new ChunkIndex(table);
         shards = probe.shards();
@@ -129,7 +131,7 @@ final class HeatMap {
         BsonDocument min = bound.apply(from);
         for (int part = 1; part <= parts; part++) {
             BsonDocument max = part == parts ? bound.apply(to) : sampled.get(part * sampled.size() / parts);
-            rowBounds.add(index.table.key().encodeBound(min));
+            rowBounds.add(index.table.key().bounds().encode(min));
             rows.add(range(min, max)
                     .append("minJson", min.toJson(EXACT))
                     .append("maxJson", max.toJson(EXACT))

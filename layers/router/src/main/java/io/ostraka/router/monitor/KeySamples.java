@@ -105,8 +105,8 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
         List<Window> kept = new ArrayList<>();
         for (Window window : windows) {
             List<BsonDocument> keys = window.keys.stream()
-                    .filter(value ->
-                            List.copyOf(value.keySet()).equals(key.fields()) && range.contains(key.encodeBound(value)))
+                    .filter(value -> List.copyOf(value.keySet()).equals(key.fields())
+                            && range.contains(key.bounds().encode(value)))
                     .toList();
             if (!keys.isEmpty()) {
                 kept.add(new Window(
@@ -150,7 +150,7 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
             window.keys().stream()
                     .filter(value -> List.copyOf(value.keySet()).equals(fields))
                     .forEach(value -> accesses.add(
-                            new Access(window, value, new KeyString(key.encodeBound(value), noTypes), weight)));
+                            new Access(window, value, new KeyString(key.bounds().encode(value), noTypes), weight)));
         }
         return accesses;
     }

@@ -281,7 +281,7 @@ public final class RoutingCache {
         }
         return aligned.computeIfAbsent(List.of(local.highest(), foreign.highest()), _ -> {
             for (Chunk chunk : local.chunks()) {
-                KeyRange range = local.key().firstValuesIn(chunk.range(), foreign.key());
+                KeyRange range = local.key().bounds().firstValuesIn(chunk.range(), foreign.key());
                 if (!foreign.ownersIn(range.min(), range.max(), false).equals(Set.of(chunk.owner()))) {
                     return false;
                 }

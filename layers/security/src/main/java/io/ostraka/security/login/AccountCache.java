@@ -1,9 +1,9 @@
 package io.ostraka.security.login;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.user.Account;
 import io.ostraka.security.user.AuthParameters;

@@ -78,7 +78,7 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
         /** Returns the chunks of a moved range that are not on its origin. It may have been split or merged since. */
         List<Chunk> displaced(ClusterLoad.MovedRange moved) {
             List<Chunk> chunks = new ArrayList<>();
-            byte[] key = table.key().extendLowerBound(moved.range().min());
+            byte[] key = table.key().bounds().extendLower(moved.range().min());
             while (Arrays.compareUnsigned(key, moved.range().max()) < 0) {
                 Chunk chunk = table.chunkOf(key);
                 if (!chunk.owner().equals(moved.origin())) {

@@ -94,7 +94,7 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
             ShardId shard,
             long version,
             BsonTimestamp since) {
-        KeyRange range = new KeyRange(key.encodeBound(min), key.encodeBound(max));
+        KeyRange range = new KeyRange(key.bounds().encode(min), key.bounds().encode(max));
         return of(id, uuid, min, max, range, shard, version, since, entry(since, shard, new BsonArray()), false);
     }
 
@@ -107,7 +107,8 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
 
     /** This with other bounds: a part of a split chunk. */
     public ChunkRow part(ObjectId newId, ShardKey key, BsonDocument newMin, BsonDocument newMax, long newVersion) {
-        KeyRange newRange = new KeyRange(key.encodeBound(newMin), key.encodeBound(newMax));
+        KeyRange newRange =
+                new KeyRange(key.bounds().encode(newMin), key.bounds().encode(newMax));
         return of(newId, uuid(), newMin, newMax, newRange, shard, newVersion, since(), history(), false);
     }
 
@@ -141,8 +142,8 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return new ChunkRow(
                 row,
                 new KeyRange(
-                        key.encodeBound(row.get("min").asDocument()),
-                        key.encodeBound(row.get("max").asDocument())),
+                        key.bounds().encode(row.get("min").asDocument()),
+                        key.bounds().encode(row.get("max").asDocument())),
                 new ShardId(row.get("shard").asString().getValue()),
                 row.get("lastmod").asTimestamp().getValue(),
                 jumbo != null && jumbo.value().asBoolean().getValue());

@@ -47,11 +47,11 @@ public final class ChunkSplits {
                         "Collection '%s' was recreated during the operation. Retry the operation.", namespace);
             }
             ShardKey key = placement.row().key();
-            ChunkRow old = placement.at(key.encodeBound(points.getLast()));
+            ChunkRow old = placement.at(key.bounds().encode(points.getLast()));
             List<BsonDocument> inside = new ArrayList<>();
             byte[] last = old.range().min();
             for (BsonDocument point : points) {
-                byte[] at = key.encodeBound(point);
+                byte[] at = key.bounds().encode(point);
                 if (Arrays.equals(at, last)) {
                     continue;
                 }
@@ -126,8 +126,8 @@ public final class ChunkSplits {
         return catalog.locked(namespace, () -> {
             CollectionPlacement placement = catalog.require(namespace);
             ShardKey key = placement.row().key();
-            byte[] from = key.encodeBound(min);
-            byte[] to = key.encodeBound(max);
+            byte[] from = key.bounds().encode(min);
+            byte[] to = key.bounds().encode(max);
             if (Arrays.compareUnsigned(from, to) >= 0) {
                 throw BAD_VALUE.because("The lower bound %s must be below the upper bound %s", min, max);
             }
@@ -169,7 +169,7 @@ public final class ChunkSplits {
     public void markJumbo(Namespace namespace, BsonDocument min, boolean jumbo) {
         catalog.locked(namespace, () -> {
             CollectionPlacement placement = catalog.require(namespace);
-            ChunkRow old = placement.at(placement.row().key().encodeBound(min));
+            ChunkRow old = placement.at(placement.row().key().bounds().encode(min));
             if (old.jumbo() != jumbo) {
                 CatalogStore.Change noted = catalog.changelog()
                         .change(jumbo ? "markJumbo" : "clearJumboFlag", namespace.toString(), old.brief());

@@ -219,7 +219,7 @@ public final class CollectionChanges {
                 range.getDocument(edge).entrySet().stream()
                         .limit(collection.key().size())
                         .forEach(field -> prefix.put(field.getKey(), field.getValue()));
-                var _ = collection.key().completeBound(prefix);
+                var _ = collection.key().bounds().complete(prefix);
             }
             return true;
         } catch (CommandException otherKey) {
@@ -416,14 +416,14 @@ public final class CollectionChanges {
             long version = 1L << 32;
             for (ChunkRow chunk : old.rows()) {
                 BsonDocument stored = chunk.at(version++).toBson();
-                stored.put("min", key.extendBound(chunk.min()));
-                stored.put("max", key.extendBound(chunk.max()));
+                stored.put("min", key.bounds().extend(chunk.min()));
+                stored.put("max", key.bounds().extend(chunk.max()));
                 changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, stored));
             }
             for (BsonDocument zone : zoneRanges(namespace)) {
                 BsonDocument stored = zone.clone();
-                stored.put("min", key.completeBound(zone.getDocument("min")));
-                stored.put("max", key.completeBound(zone.getDocument("max")));
+                stored.put("min", key.bounds().complete(zone.getDocument("min")));
+                stored.put("max", key.bounds().complete(zone.getDocument("max")));
                 changes.add(new CatalogStore.Change.Put("tags", stored));
             }
             changes.add(catalog.changelog()
@@ -467,8 +467,8 @@ public final class CollectionChanges {
                     catalog.ids().objectId(),
                     uuid,
                     form.key(),
-                    form.key().lowestBound(),
-                    form.key().highestBound(),
+                    form.key().bounds().min(),
+                    form.key().bounds().max(),
                     shard,
                     1L << 32,
                     catalog.store().tick());

@@ -78,9 +78,9 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
     public BsonDocument translate(BsonDocument bound, ShardKey key) {
         List<BsonValue> prefix = bound.values().stream().limit(fields).toList();
         if (prefix.stream().allMatch(BsonMaxKey.class::isInstance)) {
-            return key.highestBound();
+            return key.bounds().max();
         }
-        BsonDocument translated = key.lowestBound();
+        BsonDocument translated = key.bounds().min();
         for (int i = 0; i < fields; i++) {
             translated.put(key.fields().get(i), prefix.get(i));
         }
@@ -92,7 +92,8 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
         return catalog.chunks(leader().namespace()).stream()
                 .map(chunk -> new Placement(
                         namespace, translate(chunk.min(), key), translate(chunk.max(), key), chunk.shard()))
-                .filter(range -> !Arrays.equals(key.encodeBound(range.min), key.encodeBound(range.max)))
+                .filter(range -> !Arrays.equals(
+                        key.bounds().encode(range.min), key.bounds().encode(range.max)))
                 .toList();
     }
 
@@ -104,7 +105,8 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
                     "'%s' cannot have zone ranges of its own: it follows those of '%s'",
                     namespace, leader().namespace());
         }
-        for (BsonDocument bound : List.of(key.completeBound(min), key.completeBound(max))) {
+        for (BsonDocument bound :
+                List.of(key.bounds().complete(min), key.bounds().complete(max))) {
             if (!translate(bound, key).equals(bound)) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "Zone bound %s of '%s' would divide a colocated value. Use MinKey after the first %d field(s).",

@@ -231,8 +231,8 @@ public final class MovePlans {
     }
 
     private static KeyRange range(ShardKey key, BsonDocument min, BsonDocument max) {
-        byte[] from = key.encodeBound(min);
-        byte[] to = key.encodeBound(max);
+        byte[] from = key.bounds().encode(min);
+        byte[] to = key.bounds().encode(max);
         if (Arrays.compareUnsigned(from, to) >= 0) {
             throw BAD_VALUE.because("The lower bound %s must be below the upper bound %s", min, max);
         }

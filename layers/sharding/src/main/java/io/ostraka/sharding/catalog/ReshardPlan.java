@@ -197,7 +197,8 @@ public record ReshardPlan(
     public RoutingTable table() {
         List<Chunk> chunks = new ArrayList<>();
         for (Part part : parts) {
-            KeyRange range = new KeyRange(key.encodeBound(part.min), key.encodeBound(part.max));
+            KeyRange range =
+                    new KeyRange(key.bounds().encode(part.min), key.bounds().encode(part.max));
             chunks.add(new Chunk(range, part.shard, version(chunks.size())));
         }
         return RoutingTable.of(

@@ -113,7 +113,9 @@ public final class MetadataCheck {
         for (BsonDocument chunk : chunks) {
             if (isBound(key, chunk.get("min")) && isBound(key, chunk.get("max"))) {
                 ranges.add(new Ranged(
-                        key.encodeBound(chunk.getDocument("min")), key.encodeBound(chunk.getDocument("max")), chunk));
+                        key.bounds().encode(chunk.getDocument("min")),
+                        key.bounds().encode(chunk.getDocument("max")),
+                        chunk));
             } else {
                 add(
                         Inconsistency.CORRUPTED_CHUNK_SHARD_KEY,
@@ -167,8 +169,8 @@ public final class MetadataCheck {
         for (BsonDocument zone : found.zones.getOrDefault(row.getString("_id").getValue(), List.of())) {
             if (isPrefix(key, zone.get("min")) && isPrefix(key, zone.get("max"))) {
                 ranges.add(new Ranged(
-                        key.encodeBound(key.completeBound(zone.getDocument("min"))),
-                        key.encodeBound(key.completeBound(zone.getDocument("max"))),
+                        key.bounds().encode(key.bounds().complete(zone.getDocument("min"))),
+                        key.bounds().encode(key.bounds().complete(zone.getDocument("max"))),
                         zone));
             } else {
                 add(

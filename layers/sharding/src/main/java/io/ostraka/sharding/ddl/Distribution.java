@@ -60,12 +60,12 @@ public final class Distribution {
 
     private Distribution(ShardKey key) {
         this.key = key;
-        add(key.lowestBound());
-        add(key.highestBound());
+        add(key.bounds().min());
+        add(key.bounds().max());
     }
 
     private void add(BsonDocument bound) {
-        bounds.putIfAbsent(key.encodeBound(bound), bound);
+        bounds.putIfAbsent(key.bounds().encode(bound), bound);
     }
 
     /**
@@ -142,7 +142,7 @@ public final class Distribution {
         for (Sample sample : samples) {
             for (BsonDocument found : sample.keys) {
                 double weight = (double) sample.documents / sample.keys.size();
-                all.add(new Weighed(key.encodeBound(found), found, weight));
+                all.add(new Weighed(key.bounds().encode(found), found, weight));
                 total += weight;
             }
         }
@@ -167,7 +167,9 @@ public final class Distribution {
         for (int i = 0; i + 1 < ends.size(); i++) {
             KeyRange range = new KeyRange(ends.get(i), ends.get(i + 1));
             Optional<Home> home = homes.stream()
-                    .filter(each -> new KeyRange(key.encodeBound(each.min), key.encodeBound(each.max)).covers(range))
+                    .filter(each -> new KeyRange(
+                                    key.bounds().encode(each.min), key.bounds().encode(each.max))
+                            .covers(range))
                     .findFirst();
             homeOf.add(home);
             counts.merge(home, 1, Integer::sum);

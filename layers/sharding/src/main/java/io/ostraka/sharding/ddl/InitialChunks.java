@@ -28,15 +28,15 @@ public final class InitialChunks {
      */
     static List<BsonDocument> bounds(ShardKey key, int count) {
         List<BsonDocument> bounds = new ArrayList<>();
-        bounds.add(key.lowestBound());
+        bounds.add(key.bounds().min());
         if (count > 1) {
             for (long point : points(count)) {
-                BsonDocument bound = key.lowestBound();
+                BsonDocument bound = key.bounds().min();
                 bound.put(key.fields().getFirst(), new BsonInt64(point));
                 bounds.add(bound);
             }
         }
-        bounds.add(key.highestBound());
+        bounds.add(key.bounds().max());
         return bounds;
     }
 

@@ -75,7 +75,8 @@ final class MigrationFeed extends CopyFeed {
     private void checkScannable(CollectionEntry entry, ShardKey key) {
         BsonDocument min = donation.plan().min();
         BsonDocument max = donation.plan().max();
-        if (entry.capped().isPresent() && !(min.equals(key.lowestBound()) && max.equals(key.highestBound()))) {
+        if (entry.capped().isPresent()
+                && !(min.equals(key.bounds().min()) && max.equals(key.bounds().max()))) {
             throw INVALID_OPTIONS.because(
                     "Cannot migrate part of capped collection '%s'. Run unshardCollection.", entry.namespace());
         }

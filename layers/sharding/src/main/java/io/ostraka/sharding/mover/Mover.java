@@ -8,11 +8,11 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.core.task.Async;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -130,7 +130,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private static KeyRange range(ShardKey key, MovePlan plan) {
-        return new KeyRange(key.encodeBound(plan.min()), key.encodeBound(plan.max()));
+        return new KeyRange(key.bounds().encode(plan.min()), key.bounds().encode(plan.max()));
     }
 
     private BsonDocument move(MoveRangeRequest request, Operation operation) {

@@ -2,9 +2,9 @@ package io.ostraka.sharding.remote;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.task.Async;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.sharding.mover.MoverParts;

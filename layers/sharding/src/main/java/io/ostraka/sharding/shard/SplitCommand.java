@@ -44,8 +44,8 @@ public final class SplitCommand {
                         ShardKey key = key(views, request.namespace());
                         List<KeyRange> ranges = request.ranges().stream()
                                 .map(range -> new KeyRange(
-                                        key.encodeBound(range.getDocument("min")),
-                                        key.encodeBound(range.getDocument("max"))))
+                                        key.bounds().encode(range.getDocument("min")),
+                                        key.bounds().encode(range.getDocument("max"))))
                                 .toList();
                         for (long size : SplitPoints.sizes(view, entry, key, ranges, operation)) {
                             bytes.add(size);
@@ -68,7 +68,8 @@ public final class SplitCommand {
         return CommandSpec.internal(SplitPointsRequest.NAME, CommandRequirements.Kind.READ, SplitPointsRequest::parse)
                 .handle((request, operation) -> {
                     ShardKey key = key(views, request.namespace());
-                    KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
+                    KeyRange range = new KeyRange(
+                            key.bounds().encode(request.min()), key.bounds().encode(request.max()));
                     List<BsonDocument> points = new ArrayList<>();
                     if (request.bytes() > 0) {
                         try (View view = views.open()) {

@@ -200,7 +200,7 @@ record SplitPoints(
 
         /** An {@code _id} index with a collation can have another order than the shard key, and points must ascend. */
         private void startPart(BsonDocument bound) {
-            byte[] encoded = key.encodeBound(bound);
+            byte[] encoded = key.bounds().encode(bound);
             if (partStart == null) {
                 partStart = encoded;
             } else if (Arrays.compareUnsigned(encoded, partStart) > 0) {

@@ -503,10 +503,11 @@ public final class Splitter {
         // The balancer takes a part for one of average size until it is marked.
         commit(table, points, chunkBytes)
                 .ifPresent(after -> found.jumboKeys()
-                        .forEach(key ->
-                                markJumbo(after, after.chunkOf(after.key().encodeBound(key)), key)));
+                        .forEach(key -> markJumbo(
+                                after, after.chunkOf(after.key().bounds().encode(key)), key)));
         if (found.truncated()) {
-            enqueue(new ChunkId(table.namespace(), ByteBuffer.wrap(table.key().encodeBound(points.getLast()))));
+            enqueue(new ChunkId(
+                    table.namespace(), ByteBuffer.wrap(table.key().bounds().encode(points.getLast()))));
         }
         if (top) {
             moveTop(table, points.getLast());
@@ -515,7 +516,7 @@ public final class Splitter {
     }
 
     private static boolean isAbove(ShardKey key, BsonDocument one, BsonDocument other) {
-        return Arrays.compareUnsigned(key.encodeBound(one), key.encodeBound(other)) > 0;
+        return Arrays.compareUnsigned(key.bounds().encode(one), key.bounds().encode(other)) > 0;
     }
 
     /** Returns the routing table after the split. */
@@ -559,7 +560,8 @@ public final class Splitter {
         JumboMark mark = jumboMarks.get(id);
         if (mark != null
                 && mark.generation.equals(table.generation())
-                && id.equals(ChunkId.of(id.namespace, table.chunkOf(table.key().encodeBound(mark.key))))) {
+                && id.equals(ChunkId.of(
+                        id.namespace, table.chunkOf(table.key().bounds().encode(mark.key))))) {
             BsonDocument ignored = config.call(
                     new MarkJumboRequest(id.namespace, mark.key, false).toBson(), Deadline.in(clock, CALL_MILLIS));
         }

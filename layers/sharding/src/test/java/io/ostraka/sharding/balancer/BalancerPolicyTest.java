@@ -51,7 +51,7 @@ class BalancerPolicyTest {
         byte[] from = KEY.lowest();
         int count = 1 + random.nextInt(60);
         for (int i = 0; i < count; i++) {
-            byte[] to = i == count - 1 ? KEY.highest() : KEY.encodeBound(BsonDocument.parse("{k: " + i + "}"));
+            byte[] to = i == count - 1 ? KEY.highest() : KEY.bounds().encode(BsonDocument.parse("{k: " + i + "}"));
             chunks.add(new Chunk(new KeyRange(from, to), new ShardId("s" + random.nextInt(shards)), i + 1));
             from = to;
         }
@@ -132,6 +132,6 @@ class BalancerPolicyTest {
     }
 
     private static KeyRange from(int min) {
-        return new KeyRange(KEY.encodeBound(BsonDocument.parse("{k: " + min + "}")), KEY.highest());
+        return new KeyRange(KEY.bounds().encode(BsonDocument.parse("{k: " + min + "}")), KEY.highest());
     }
 }

@@ -38,7 +38,9 @@ class ConcurrentMovesTest {
         if (position == 0) {
             return KEY.lowest();
         }
-        return position == owners.size() ? KEY.highest() : KEY.encodeBound(BsonDocument.parse("{k: " + position + "}"));
+        return position == owners.size()
+                ? KEY.highest()
+                : KEY.bounds().encode(BsonDocument.parse("{k: " + position + "}"));
     }
 
     private ClusterState state(long meanBytes) {

@@ -68,7 +68,7 @@ final class SimulatedCluster {
                 .mapToObj(k -> new RawBuilder().put("k", k).build().compact())
                 .toArray(RawDocument[]::new);
         encoded = Arrays.stream(bounds)
-                .map(bound -> KEY.encodeBound(bound.toBson()))
+                .map(bound -> KEY.bounds().encode(bound.toBson()))
                 .toArray(byte[][]::new);
         IntStream.range(0, shardCount)
                 .forEach(i -> shards.add(new ClusterState.Shard(new ShardId("s" + i), false, Set.of())));

@@ -57,7 +57,14 @@ class ClusterCatalogTest {
         Generation generation = new Generation(ids.objectId(), store.tick());
         CollectionRow row = CollectionRow.create(THINGS, new UUID(1, 1), KEY, false, generation, 0);
         ChunkRow chunk = ChunkRow.first(
-                ids.objectId(), row.uuid(), KEY, KEY.lowestBound(), KEY.highestBound(), A, 1L << 32, store.tick());
+                ids.objectId(),
+                row.uuid(),
+                KEY,
+                KEY.bounds().min(),
+                KEY.bounds().max(),
+                A,
+                1L << 32,
+                store.tick());
         changes.track(row, List.of(chunk), new BsonDocument());
     }
 
@@ -85,8 +92,8 @@ class ClusterCatalogTest {
     @Test
     void aMoveChangesDonorAndRecipientAndIsDecidedOnce() {
         splits.split(THINGS, Optional.empty(), List.of(at(5)));
-        MovePlan plan = plans.open(THINGS, at(5), KEY.highestBound(), B, false).orElseThrow();
-        assertThatThrownBy(() -> plans.open(THINGS, KEY.lowestBound(), at(5), B, false))
+        MovePlan plan = plans.open(THINGS, at(5), KEY.bounds().max(), B, false).orElseThrow();
+        assertThatThrownBy(() -> plans.open(THINGS, KEY.bounds().min(), at(5), B, false))
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         e -> assertThat(e.code().number()).isEqualTo(117));
@@ -118,7 +125,7 @@ class ClusterCatalogTest {
 
     @Test
     void anAbortedPlanNeverCommits() {
-        MovePlan plan = plans.open(THINGS, KEY.lowestBound(), KEY.highestBound(), B, false)
+        MovePlan plan = plans.open(THINGS, KEY.bounds().min(), KEY.bounds().max(), B, false)
                 .orElseThrow();
         assertThat(plans.abortIfOpen(plan.id(), "test")).isEqualTo(Decision.ABORTED);
         assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.ABORTED);

@@ -47,8 +47,8 @@ class DistributionTest {
     }
 
     private static void meet(List<ReshardPlan.Part> parts) {
-        assertThat(parts.getFirst().min()).isEqualTo(KEY.lowestBound());
-        assertThat(parts.getLast().max()).isEqualTo(KEY.highestBound());
+        assertThat(parts.getFirst().min()).isEqualTo(KEY.bounds().min());
+        assertThat(parts.getLast().max()).isEqualTo(KEY.bounds().max());
         for (int i = 1; i < parts.size(); i++) {
             assertThat(parts.get(i).min()).isEqualTo(parts.get(i - 1).max());
         }

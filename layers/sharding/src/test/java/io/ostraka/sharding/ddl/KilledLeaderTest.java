@@ -127,8 +127,8 @@ class KilledLeaderTest {
                 new UUID(5, 5),
                 new Generation(new ObjectId("660000000000000000000000"), new BsonTimestamp(9, 9)),
                 List.of(
-                        new ReshardPlan.Part(key.lowestBound(), middle, A),
-                        new ReshardPlan.Part(middle, key.highestBound(), B)),
+                        new ReshardPlan.Part(key.bounds().min(), middle, A),
+                        new ReshardPlan.Part(middle, key.bounds().max(), B)),
                 List.of(),
                 true,
                 0,
@@ -170,8 +170,8 @@ class KilledLeaderTest {
                 .track(
                         row,
                         List.of(
-                                chunk(cluster, 1, KEY.lowestBound(), middle, A),
-                                chunk(cluster, 2, middle, KEY.highestBound(), B)),
+                                chunk(cluster, 1, KEY.bounds().min(), middle, A),
+                                chunk(cluster, 2, middle, KEY.bounds().max(), B)),
                         new BsonDocument());
         if (change == Change.UNTRACK) {
             ShardKey key = ShardKey.parse(BsonDocument.parse("{_id: 1}"));
@@ -183,8 +183,8 @@ class KilledLeaderTest {
                                     new ObjectId("640000000000000000000009"),
                                     WHOLE_ID,
                                     key,
-                                    key.lowestBound(),
-                                    key.highestBound(),
+                                    key.bounds().min(),
+                                    key.bounds().max(),
                                     A,
                                     1L << 32,
                                     cluster.store.tick())),
@@ -202,8 +202,8 @@ class KilledLeaderTest {
                                     new ObjectId("640000000000000000000009"),
                                     NEW_ID,
                                     KEY,
-                                    KEY.lowestBound(),
-                                    KEY.highestBound(),
+                                    KEY.bounds().min(),
+                                    KEY.bounds().max(),
                                     A,
                                     1L << 32,
                                     cluster.store.tick())),

@@ -79,7 +79,8 @@ final class FinalState {
             long unsplittable = 0;
             for (BsonDocument chunk : cluster.chunks(turn.slot())) {
                 Map<byte[], Long> keys = bytesByKey.subMap(
-                        key.encodeBound(chunk.getDocument("min")), key.encodeBound(chunk.getDocument("max")));
+                        key.bounds().encode(chunk.getDocument("min")),
+                        key.bounds().encode(chunk.getDocument("max")));
                 long bytes = keys.values().stream().mapToLong(Long::longValue).sum();
                 if (keys.size() > 1 && !entry.containsKey("colocation")) {
                     assertThat(bytes)

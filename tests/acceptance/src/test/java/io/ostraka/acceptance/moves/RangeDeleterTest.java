@@ -145,7 +145,7 @@ class RangeDeleterTest {
     }
 
     private static byte[] bound(int id) {
-        return KEY.encodeBound(new BsonDocument("_id", new BsonInt32(id)));
+        return KEY.bounds().encode(new BsonDocument("_id", new BsonInt32(id)));
     }
 
     @Test

@@ -29,6 +29,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.Timer;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -189,6 +192,8 @@ class StructureTest {
                                         writers,
                                         onlyPatchesReflectOnRatis(),
                                         onlyWriteUnitsPropose(),
+                                        onlyTheRunnerAndPoolsCreateThreads(),
+                                        theEngineIgnoresReplicaSetManagement(),
                                         upperLayersIgnoreTheStoredLayout(),
                                         memberIsNotAServiceLocator(),
                                         requirementsAreDeclaredOnce())
@@ -238,11 +243,54 @@ class StructureTest {
                 .that()
                 .resideOutsideOfPackage("io.ostraka.replication..")
                 .and()
-                .haveNameNotMatching("io\\.ostraka\\.node\\.(write\\.(WriteUnit|Proposer)|set\\.SwitchingGroup)")
+                .haveNameNotMatching(".*\\.(write\\.(WriteUnit|Proposer)|replicaset\\.SwitchingGroup)")
                 .should()
                 .callMethodWhere(target(name("propose"))
                         .and(target(owner(assignableTo(ReplicaGroup.class).or(simpleName("Proposer"))))))
                 .as("only a write unit proposes changes");
+    }
+
+    private static ArchRule onlyTheRunnerAndPoolsCreateThreads() {
+        String pools = "Async|LocalLog|RecordPrefetcher|RecordFetcher|UninterruptibleCalls|Threads|HttpEndpoint";
+        // These start, watch or stop a JVM, before its runner exists or when the runner may be stuck.
+        String lifecycle =
+                "Console|FatalExit|SpareCarriers|ClusterController|EmbeddedCluster|ParallelShutdown|TrainingWorkload";
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.ostraka.core.task",
+                        "io.ostraka.wire..",
+                        "io.ostraka.replication..",
+                        "io.ostraka.backup..",
+                        "io.ostraka.sync..",
+                        "io.ostraka.junit..",
+                        "io.ostraka.lab.cli..")
+                .and()
+                .haveNameNotMatching(".*\\.(" + pools + "|" + lifecycle + ")(\\$.*)?")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe("creates a thread", access -> {
+                    JavaClass owner = access.getTargetOwner();
+                    return owner.isEquivalentTo(Thread.class)
+                            ? Set.of("<init>", "ofVirtual", "ofPlatform", "startVirtualThread")
+                                    .contains(access.getName())
+                            : owner.isEquivalentTo(Executors.class)
+                                    || (access.getName().equals("<init>")
+                                            && (owner.isAssignableTo(AbstractExecutorService.class)
+                                                    || owner.isEquivalentTo(Timer.class)));
+                }))
+                .as("only the task runner, the network, Raft and a few pools create threads in a server");
+    }
+
+    private static ArchRule theEngineIgnoresReplicaSetManagement() {
+        return noClasses()
+                .that()
+                .resideInAPackage("io.ostraka.node..")
+                .and()
+                .resideOutsideOfPackages("io.ostraka.node.command..", "io.ostraka.node.member")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.ostraka.replicaset")
+                .as("only a member's commands and assembly use replica set management");
     }
 
     private static ArchRule memberIsNotAServiceLocator() {

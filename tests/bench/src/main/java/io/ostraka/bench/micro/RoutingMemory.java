@@ -44,7 +44,7 @@ public final class RoutingMemory {
     }
 
     static byte[] key(ShardKey key, long value) {
-        return key.encodeBound(new BsonDocument("customer", new BsonInt64(value)));
+        return key.bounds().encode(new BsonDocument("customer", new BsonInt64(value)));
     }
 
     static RoutingTable table(int chunks) {

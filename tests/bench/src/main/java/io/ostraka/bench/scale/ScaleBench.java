@@ -175,7 +175,7 @@ public final class ScaleBench {
         SplittableRandom random = new SplittableRandom(1);
         byte[][] keys = new byte[LOOKUPS][];
         for (int i = 0; i < LOOKUPS; i++) {
-            keys[i] = KEY.encodeBound(new BsonDocument("customer", new BsonInt64(random.nextLong(CHUNKS * STEP))));
+            keys[i] = KEY.bounds().encode(new BsonDocument("customer", new BsonInt64(random.nextLong(CHUNKS * STEP))));
         }
         print("a million look-ups: one, in µs, is as many seconds", 1e9, ROUNDS, () -> {
             int found = 0;

@@ -110,8 +110,8 @@ public final class Verifier {
         admin(new Document("configureCollectionBalancing", NAMESPACE).append("balanceByLoad", false));
         List<BsonDocument> bounds = new ArrayList<>(growth.initialSplits());
         bounds.forEach(point -> admin(new Document("split", NAMESPACE).append("middle", point)));
-        bounds.addFirst(candidate.key().lowestBound());
-        bounds.add(candidate.key().highestBound());
+        bounds.addFirst(candidate.key().bounds().min());
+        bounds.add(candidate.key().bounds().max());
         for (int i = 0; i + 1 < bounds.size(); i++) {
             admin(new Document("moveRange", NAMESPACE)
                     .append("min", bounds.get(i))

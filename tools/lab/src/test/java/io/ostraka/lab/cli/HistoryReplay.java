@@ -35,8 +35,8 @@ record HistoryReplay(double load, double insertShare) {
         }
         int next = 0;
         for (BsonValue zone : json.getArray("zones")) {
-            byte[] min = key.encodeBound(zone.asDocument().getDocument("min"));
-            byte[] max = key.encodeBound(zone.asDocument().getDocument("max"));
+            byte[] min = key.bounds().encode(zone.asDocument().getDocument("min"));
+            byte[] max = key.bounds().encode(zone.asDocument().getDocument("max"));
             owners.put(max, owners.floorEntry(max).getValue());
             owners.subMap(min, max).clear();
             owners.put(min, next++ % application.shards);
@@ -46,24 +46,27 @@ record HistoryReplay(double load, double insertShare) {
         for (GeneratedApplication.Step step : application.steps) {
             boolean insert = step.kind() == GeneratedApplication.Kind.INSERT;
             BsonDocument value = key.boundOf(step.document());
-            BsonDocument low = key.lowestBound().clone();
-            BsonDocument high = key.highestBound().clone();
+            BsonDocument low = key.bounds().min().clone();
+            BsonDocument high = key.bounds().max().clone();
             key.fields().stream()
                     .takeWhile(field -> insert || step.kind().fields().contains(field))
                     .forEach(field -> {
                         low.put(field, value.get(field));
                         high.put(field, value.get(field));
                     });
-            for (int shard :
-                    Set.copyOf(owners.subMap(owners.floorKey(key.encodeBound(low)), true, key.encodeBound(high), true)
-                            .values())) {
+            for (int shard : Set.copyOf(owners.subMap(
+                            owners.floorKey(key.bounds().encode(low)),
+                            true,
+                            key.bounds().encode(high),
+                            true)
+                    .values())) {
                 requests[shard]++;
                 inserts[shard] += insert ? 1 : 0;
             }
             if (step.kind() == GeneratedApplication.Kind.REASSIGN
                     && key.fields().getFirst().equals("user")) {
                 // A delete, an insert and a commit on each of two shards.
-                requests[owners.floorEntry(key.encodeBound(value)).getValue()] += 4;
+                requests[owners.floorEntry(key.bounds().encode(value)).getValue()] += 4;
             }
         }
         return new HistoryReplay(

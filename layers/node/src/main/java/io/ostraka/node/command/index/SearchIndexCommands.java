@@ -16,7 +16,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.search.SearchIndexSelector;
-import io.ostraka.query.search.SearchIndexSpec;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.bson.BsonDocument;
@@ -54,7 +53,7 @@ public record SearchIndexCommands(IntSupplier format, Views views, WriteChecks c
     public List<RawDocument> list(SnapshotOpener.Opened opened, BsonDocument options) {
         SearchIndexSelector selector = SearchIndexSelector.ofListing(options);
         return opened.collection().stream()
-                .flatMap(collection -> SearchIndexSpec.allIn(collection.options()).stream()
+                .flatMap(collection -> collection.parsedOptions().searchIndexes().stream()
                         .filter(selector::selects)
                         .map(index -> views.search().status(collection, index).toListing(index)))
                 .toList();

@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 import org.bson.BsonBinary;
 import org.bson.BsonBinarySubType;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Counts the documents that {@code validate} warns about: readable, but violating the validator or BSON's conventions. */
@@ -30,8 +29,8 @@ final class DocumentCompliance implements Consumer<RawDocument> {
     private long count;
 
     DocumentCompliance(ReadableCollection collection, RunContext context, boolean checkBson) {
-        boolean enforced = !new BsonString("off").equals(collection.options().get("validationLevel"));
-        validator = enforced && collection.options().get("validator") instanceof BsonDocument filter
+        BsonDocument filter = collection.parsedOptions().activeValidator().orElse(null);
+        validator = filter != null
                 ? FilterCompiler.compile(FilterParser.parse(filter), context.with(collection.collation()))::test
                 : _ -> true;
         this.checkBson = checkBson;

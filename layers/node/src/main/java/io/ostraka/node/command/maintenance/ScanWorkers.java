@@ -1,9 +1,9 @@
 package io.ostraka.node.command.maintenance;
 
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
 import java.util.ArrayList;

@@ -116,7 +116,8 @@ public final class ForeignReads implements ForeignCollections {
                 && !foreign.isPrepared()
                 && foreign.committing().isEmpty()
                 && local.owned().asList().stream()
-                        .allMatch(range -> foreign.owned().covers(local.key().firstValuesIn(range, foreign.key())));
+                        .allMatch(range ->
+                                foreign.owned().covers(local.key().bounds().firstValuesIn(range, foreign.key())));
     }
 
     @Override

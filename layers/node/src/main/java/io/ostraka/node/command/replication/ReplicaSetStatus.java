@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.view.Views;
 import io.ostraka.replicaset.MemberDisks;

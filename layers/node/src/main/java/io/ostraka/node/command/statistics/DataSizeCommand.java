@@ -100,8 +100,10 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             }
             RawDocument pattern = request.keyPattern.orElseGet(() -> pattern(request.min.get()));
             ShardKey key = collection.resolveKey(ShardKey.parse(pattern.toBson()));
-            byte[] low = key.encodeBound(key.completeBound(request.min.get().toBson()));
-            byte[] high = key.encodeBound(key.completeBound(request.max.get().toBson()));
+            byte[] low =
+                    key.bounds().encode(key.bounds().complete(request.min.get().toBson()));
+            byte[] high =
+                    key.bounds().encode(key.bounds().complete(request.max.get().toBson()));
             if (Arrays.compareUnsigned(low, high) >= 0) {
                 return;
             }

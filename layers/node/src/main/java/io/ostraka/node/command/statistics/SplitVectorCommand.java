@@ -93,10 +93,10 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
     private static List<RawDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
         ShardKey key = entry.resolveKey(ShardKey.parse(request.keyPattern().toBson()));
         byte[] low = request.min()
-                .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
+                .map(bound -> key.bounds().encode(key.bounds().complete(bound.toBson())))
                 .orElse(key.lowest());
         byte[] high = request.max()
-                .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
+                .map(bound -> key.bounds().encode(key.bounds().complete(bound.toBson())))
                 .orElse(key.highest());
         if (Arrays.compareUnsigned(low, high) >= 0) {
             return List.of();
@@ -137,7 +137,9 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
                 if (last == null) {
                     last = bound;
                 }
-                if (count >= each && !Arrays.equals(key.encodeBound(bound), key.encodeBound(last))) {
+                if (count >= each
+                        && !Arrays.equals(
+                                key.bounds().encode(bound), key.bounds().encode(last))) {
                     RawDocument point = RawDocument.of(bound).compact();
                     bytes += point.size() + ELEMENT_BYTES;
                     if (bytes > BatchReply.MAX_BYTES && !points.isEmpty()) {

@@ -118,7 +118,7 @@ public final class LoadCollector {
     private static byte[] encode(@Nullable ShardKey key, BsonDocument bound) {
         try {
             return key != null && List.copyOf(bound.keySet()).equals(key.fields())
-                    ? key.encodeBound(bound)
+                    ? key.bounds().encode(bound)
                     : new byte[0];
         } catch (CommandException notAValidBound) {
             return new byte[0];

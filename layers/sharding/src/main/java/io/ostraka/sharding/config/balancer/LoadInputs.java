@@ -175,7 +175,7 @@ public final class LoadInputs {
                     return new ClusterLoad.Sample(
                             sample.shard(),
                             group.leader().uuid(),
-                            key.encodeBound(bound),
+                            key.bounds().encode(bound),
                             RawDocument.of(bound),
                             sample.period(),
                             sample.rate(),

@@ -182,8 +182,8 @@ public final class ChunkCommands {
                                     "find %s must have all fields of the shard key %s", target.find.get(), key));
             return holding(namespace, at);
         }
-        byte[] min = key.encodeBound(target.bounds.get(0));
-        byte[] max = key.encodeBound(target.bounds.get(1));
+        byte[] min = key.bounds().encode(target.bounds.get(0));
+        byte[] max = key.bounds().encode(target.bounds.get(1));
         ChunkRow row = holding(namespace, min);
         if (!Arrays.equals(row.range().min(), min) || !Arrays.equals(row.range().max(), max)) {
             throw (withoutKey == CLEAR_JUMBO_FIND_WITHOUT_KEY ? CLEAR_JUMBO_NO_SUCH_CHUNK : BAD_VALUE)
@@ -219,7 +219,7 @@ public final class ChunkCommands {
         ShardKey key = key(request.namespace);
         if (request.middle.isPresent()) {
             BsonDocument middle = bound(key, request.middle.get());
-            byte[] at = key.encodeBound(middle);
+            byte[] at = key.bounds().encode(middle);
             if (Arrays.equals(at, key.highest())
                     || Arrays.equals(holding(request.namespace, at).range().min(), at)) {
                 throw CANNOT_SPLIT.because(
@@ -261,7 +261,7 @@ public final class ChunkCommands {
         if (bound.size() != given.size()) {
             throw BAD_VALUE.because("%s has fields that are not in the shard key %s", given, key);
         }
-        return key.completeBound(bound);
+        return key.bounds().complete(bound);
     }
 
     private BsonDocument merge(MergeRequest request, Operation operation) {
@@ -313,8 +313,8 @@ public final class ChunkCommands {
     private BsonDocument moveRange(RangeRequest request, Operation operation) {
         ShardKey key = key(request.namespace);
         ChunkRow row = request.min.isPresent()
-                ? holding(request.namespace, key.encodeBound(bound(key, request.min.get())))
-                : below(request.namespace, key.encodeBound(bound(key, request.max.orElseThrow())));
+                ? holding(request.namespace, key.bounds().encode(bound(key, request.min.get())))
+                : below(request.namespace, key.bounds().encode(bound(key, request.max.orElseThrow())));
         BsonDocument min = request.min.map(bound -> bound(key, bound)).orElse(row.min());
         BsonDocument max = request.max.map(bound -> bound(key, bound)).orElse(row.max());
         if (request.min.isEmpty()) {

@@ -248,7 +248,9 @@ public final class ChunkMigrations {
         Optional<ShardId> recipient = collection.flatMap(found -> {
             ShardKey key = found.table().key();
             return BalancerPolicy.topChunkRecipient(
-                    state, found, new KeyRange(key.encodeBound(min), key.encodeBound(max)));
+                    state,
+                    found,
+                    new KeyRange(key.bounds().encode(min), key.bounds().encode(max)));
         });
         if (recipient.isEmpty()) {
             return false;
@@ -345,7 +347,7 @@ public final class ChunkMigrations {
 
     private Optional<BsonDocument> boundAt(RoutingTable table, byte[] key) {
         return Arrays.equals(key, table.key().highest())
-                ? Optional.of(table.key().highestBound())
+                ? Optional.of(table.key().bounds().max())
                 : catalog.chunk(table.namespace(), key)
                         .filter(chunk -> Arrays.equals(chunk.range().min(), key))
                         .map(ChunkRow::min);

@@ -76,7 +76,7 @@ public final class Colocation {
         ShardKey key = group.leader().key();
         BsonDocument low = group.translate(min, key);
         BsonDocument high = group.translate(max, key);
-        if (Arrays.compareUnsigned(key.encodeBound(low), key.encodeBound(high)) >= 0) {
+        if (Arrays.compareUnsigned(key.bounds().encode(low), key.bounds().encode(high)) >= 0) {
             throw ErrorCode.BAD_VALUE.because(
                     "The range from %s to %s is inside one colocated value of '%s', which moves only as a whole",
                     min, max, namespace);
@@ -140,7 +140,7 @@ public final class Colocation {
             ShardKey key = member.key();
             for (BsonDocument bound : bounds) {
                 BsonDocument point = group.translate(bound, key);
-                byte[] encoded = key.encodeBound(point);
+                byte[] encoded = key.bounds().encode(point);
                 BooleanSupplier isMissing = () -> services.catalog()
                         .table(member.namespace())
                         .filter(table -> table.generation().equals(member.generation())
@@ -165,7 +165,7 @@ public final class Colocation {
         return group.members().stream().flatMap(member -> {
             NavigableMap<byte[], ShardId> wanted = new TreeMap<>(Arrays::compareUnsigned);
             group.placement(catalog, member.namespace(), member.key())
-                    .forEach(range -> wanted.put(member.key().encodeBound(range.min()), range.shard()));
+                    .forEach(range -> wanted.put(member.key().bounds().encode(range.min()), range.shard()));
             return catalog.chunks(member.namespace()).stream()
                     .flatMap(chunk ->
                             Optional.ofNullable(wanted.floorEntry(chunk.range().min()))
@@ -200,7 +200,9 @@ public final class Colocation {
                 ShardKey key = leader.table().key();
                 List<Chunk> chunks = group.placement(catalog, group.leader().namespace(), key).stream()
                         .map(range -> new Chunk(
-                                new KeyRange(key.encodeBound(range.min()), key.encodeBound(range.max())),
+                                new KeyRange(
+                                        key.bounds().encode(range.min()),
+                                        key.bounds().encode(range.max())),
                                 range.shard(),
                                 leader.table().highest().asLong()))
                         .toList();

@@ -299,9 +299,9 @@ final class GlobalIndexJob {
         List<Distribution.Home> homes = new ArrayList<>();
         for (int part = 1; part <= eligible.size(); part++) {
             homes.add(new Distribution.Home(
-                    homes.isEmpty() ? ENTRY_KEY.lowestBound() : homes.getLast().max(),
+                    homes.isEmpty() ? ENTRY_KEY.bounds().min() : homes.getLast().max(),
                     part == eligible.size()
-                            ? ENTRY_KEY.highestBound()
+                            ? ENTRY_KEY.bounds().max()
                             : new BsonDocument("_id", GlobalIndexEntry.startOfPart(part, eligible.size())),
                     List.of(eligible.get(part - 1))));
         }
@@ -312,8 +312,8 @@ final class GlobalIndexJob {
                                 Zones.TAGS,
                                 new BsonDocument("_id", name)
                                         .append("ns", name)
-                                        .append("min", ENTRY_KEY.lowestBound())
-                                        .append("max", ENTRY_KEY.highestBound())
+                                        .append("min", ENTRY_KEY.bounds().min())
+                                        .append("max", ENTRY_KEY.bounds().max())
                                         .append("tag", new BsonString(zone))))));
         ShardId primary = services.catalog()
                 .database(namespace.database())

@@ -461,7 +461,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         List<Distribution.Home> homes = homes(request);
         if (homes.isEmpty()) {
             // Each shard then gets adjacent chunks, which take one migration.
-            homes = List.of(new Distribution.Home(request.key.lowestBound(), request.key.highestBound(), shards));
+            homes = List.of(new Distribution.Home(
+                    request.key.bounds().min(), request.key.bounds().max(), shards));
         }
         return Distribution.first(
                 request.key,

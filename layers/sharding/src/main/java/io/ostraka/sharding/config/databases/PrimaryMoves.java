@@ -265,9 +265,10 @@ public final class PrimaryMoves {
         ShardKey key = CollectionTracker.UNSHARDED_KEY;
         try {
             if (lastPass) {
-                migrations.move(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+                migrations.move(namespace, key.bounds().min(), key.bounds().max(), to, true, operation);
             } else {
-                var _ = migrations.moveUnlessDdl(namespace, key.lowestBound(), key.highestBound(), to, true, operation);
+                var _ = migrations.moveUnlessDdl(
+                        namespace, key.bounds().min(), key.bounds().max(), to, true, operation);
             }
         } catch (CommandException e) {
             operation.checkAlive();

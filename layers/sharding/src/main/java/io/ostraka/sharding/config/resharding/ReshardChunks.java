@@ -137,8 +137,8 @@ public final class ReshardChunks {
     private BsonDocument zoneRow(BsonDocument given) {
         return new BsonDocument("_id", new BsonObjectId(services.ids().objectId()))
                 .append("ns", new BsonString(row.namespace().toString()))
-                .append("min", wanted.key.completeBound(given.getDocument("min")))
-                .append("max", wanted.key.completeBound(given.getDocument("max")))
+                .append("min", wanted.key.bounds().complete(given.getDocument("min")))
+                .append("max", wanted.key.bounds().complete(given.getDocument("max")))
                 .append("tag", given.getString("zone"));
     }
 
@@ -197,8 +197,8 @@ public final class ReshardChunks {
                 }
                 given.add(range);
                 homes.add(new Distribution.Home(
-                        wanted.key.completeBound(shard.getDocument("min")),
-                        wanted.key.completeBound(shard.getDocument("max")),
+                        wanted.key.bounds().complete(shard.getDocument("min")),
+                        wanted.key.bounds().complete(shard.getDocument("max")),
                         List.of(named(shard))));
             }
         }

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.config.resharding;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.task.Async;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;

@@ -56,7 +56,8 @@ public final class ReshardingOperations {
         static Layout whole(ShardKey key, ShardId shard, Purpose purpose) {
             return new Layout(
                     key,
-                    List.of(new ReshardPlan.Part(key.lowestBound(), key.highestBound(), shard)),
+                    List.of(new ReshardPlan.Part(
+                            key.bounds().min(), key.bounds().max(), shard)),
                     List.of(),
                     true,
                     purpose);

@@ -148,7 +148,7 @@ public final class ZoneCommands {
 
         private BsonDocument whole(BsonDocument bound) {
             try {
-                return key.map(known -> known.completeBound(bound)).orElse(bound);
+                return key.map(known -> known.bounds().complete(bound)).orElse(bound);
             } catch (CommandException ofNoKey) {
                 return bound;
             }
@@ -232,7 +232,7 @@ public final class ZoneCommands {
             }
         });
         try {
-            return key.completeBound(bound);
+            return key.bounds().complete(bound);
         } catch (CommandException e) {
             // Its fields are right, so a value is wrong: a hashed field has its hashes' bounds.
             boolean named =
@@ -261,7 +261,8 @@ public final class ZoneCommands {
                     && ValueOrder.ORDER.compare(row.getDocument("min"), bounds.max) < 0;
         }
         ShardKey key = bounds.key.get();
-        KeyRange mine = new KeyRange(key.encodeBound(bounds.min), key.encodeBound(bounds.max));
+        KeyRange mine =
+                new KeyRange(key.bounds().encode(bounds.min), key.bounds().encode(bounds.max));
         return mine.overlaps(Zones.range(key, row));
     }
 }

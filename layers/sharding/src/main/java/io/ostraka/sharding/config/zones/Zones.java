@@ -58,8 +58,8 @@ public final class Zones {
 
     /** The range of a row, completed for the key. @throws CommandException 2 if the bounds are none of the key's; 9 if they are no range */
     public static KeyRange range(ShardKey key, BsonDocument row) {
-        byte[] min = key.encodeBound(key.completeBound(row.getDocument("min")));
-        byte[] max = key.encodeBound(key.completeBound(row.getDocument("max")));
+        byte[] min = key.bounds().encode(key.bounds().complete(row.getDocument("min")));
+        byte[] max = key.bounds().encode(key.bounds().complete(row.getDocument("max")));
         if (Arrays.compareUnsigned(min, max) >= 0) {
             throw FAILED_TO_PARSE.because(
                     "min %s must be below max %s", row.getDocument("min"), row.getDocument("max"));
@@ -89,7 +89,7 @@ public final class Zones {
             }
             Collections.rotate(of, -(turns.merge(name, 1, Integer::sum) - 1));
             homes.add(new Distribution.Home(
-                    key.completeBound(row.getDocument("min")), key.completeBound(row.getDocument("max")), of));
+                    key.bounds().complete(row.getDocument("min")), key.bounds().complete(row.getDocument("max")), of));
         }
         return homes;
     }
@@ -131,8 +131,8 @@ public final class Zones {
         for (BsonDocument row : rows(collection.namespace())) {
             for (String edge : List.of("min", "max")) {
                 try {
-                    BsonDocument bound = collection.key().completeBound(row.getDocument(edge));
-                    byte[] at = collection.key().encodeBound(bound);
+                    BsonDocument bound = collection.key().bounds().complete(row.getDocument(edge));
+                    byte[] at = collection.key().bounds().encode(bound);
                     boolean isEdge = Arrays.equals(at, collection.key().highest())
                             || chunks.stream()
                                     .anyMatch(

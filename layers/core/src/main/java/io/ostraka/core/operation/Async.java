@@ -1,4 +1,4 @@
-package io.ostraka.core.task;
+package io.ostraka.core.operation;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs one piece of work on a new virtual thread, such as one of several parallel requests. Nothing retries or stops it, so it
- * must end with its operation's deadline or kill signal. Periodic work is a {@link Task}.
+ * must end with its operation's deadline or kill signal. Periodic work is a task of {@code core.task}.
  */
 @NullMarked
 public final class Async {
